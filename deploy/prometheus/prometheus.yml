@@ -13,6 +13,11 @@ scrape_configs:
       # Members listen on 127.0.0.1 only. Let Prometheus in with `listen` under [http] in raftkms.toml, and nobody else: there is no login.
       - targets: ["raftkms-a:26680", "raftkms-b:26680", "raftkms-c:26680"]
 
+  # Relays, if you have any. The name of their job begins with relay; `http` under [relay] in relay.toml lets Prometheus in.
+  # - job_name: relay
+  #   static_configs:
+  #     - targets: ["validator-node:26681"]
+
 # alerting:
 #   alertmanagers:
 #     - static_configs:

@@ -173,3 +173,36 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} restarts again and again. Its log has a code RK-nnnn for docs/messages.md; `raftkms config check FILE` finds mistakes in the configuration."
+
+  - name: raftkms-relays
+    rules:
+      - alert: RaftkmsRelayDown
+        expr: up{job=~"relay.*"} == 0
+        for: 30s
+        labels:
+          severity: critical
+        annotations:
+          summary: "Relay {{ $labels.instance }} does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
+
+      - alert: RaftkmsRelayNotReady
+        expr: raftkms_relay_ready == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Relay {{ $labels.instance }} gets no signatures. Its /readyz says why."
+
+      - alert: RaftkmsRelayLinkDown
+        expr: raftkms_relay_links - raftkms_relay_links_admitted > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "A validator node does not ask relay {{ $labels.instance }}. `raftkms cluster status -c FILE` on a member shows the link and its error."
+
+      - alert: RaftkmsRelayCertificateExpires
+        expr: raftkms_relay_certificate_seconds_left < 14 * 86400
+        labels:
+          severity: warning
+        annotations:
+          summary: "The certificate of relay {{ $labels.instance }} expires within 14 days. Run `raftkms cluster relay renew`."

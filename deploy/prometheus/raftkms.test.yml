@@ -588,3 +588,111 @@ tests:
       - alertname: RaftkmsRestartLoop
         eval_time: 5m
         exp_alerts: []
+
+  - name: "RaftkmsRelayDown"
+    interval: 15s
+    input_series:
+      - series: 'up{job="relay",instance="node:26681"}'
+        values: '0+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: relay
+              instance: node:26681
+            exp_annotations:
+              summary: "Relay node:26681 does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
+
+  - name: "not RaftkmsRelayDown"
+    interval: 15s
+    input_series:
+      - series: 'up{job="relay",instance="node:26681"}'
+        values: '1 0 1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayDown
+        eval_time: 2m
+        exp_alerts: []
+
+  - name: "RaftkmsRelayNotReady"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26681"}'
+        values: '0+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayNotReady
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: relay
+              instance: node:26681
+            exp_annotations:
+              summary: "Relay node:26681 gets no signatures. Its /readyz says why."
+
+  - name: "not RaftkmsRelayNotReady"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26681"}'
+        values: '1 0 1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayNotReady
+        eval_time: 2m
+        exp_alerts: []
+
+  - name: "RaftkmsRelayLinkDown"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26681"}'
+        values: '0+0x10'
+      - series: 'raftkms_relay_links{job="relay",instance="node:26681"}'
+        values: '1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayLinkDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: relay
+              instance: node:26681
+            exp_annotations:
+              summary: "A validator node does not ask relay node:26681. `raftkms cluster status -c FILE` on a member shows the link and its error."
+
+  - name: "not RaftkmsRelayLinkDown"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26681"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_links{job="relay",instance="node:26681"}'
+        values: '1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayLinkDown
+        eval_time: 2m
+        exp_alerts: []
+
+  - name: "RaftkmsRelayCertificateExpires"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26681"}'
+        values: '86400+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayCertificateExpires
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: relay
+              instance: node:26681
+            exp_annotations:
+              summary: "The certificate of relay node:26681 expires within 14 days. Run `raftkms cluster relay renew`."
+
+  - name: "not RaftkmsRelayCertificateExpires"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26681"}'
+        values: '2000000+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayCertificateExpires
+        eval_time: 2m
+        exp_alerts: []

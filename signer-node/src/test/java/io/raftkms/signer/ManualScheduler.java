@@ -20,7 +20,7 @@ public final class ManualScheduler extends AbstractExecutorService implements Sc
     private final List<Runnable> delayed = new ArrayList<>();
     private boolean shutdown;
 
-    /** Runs every repeated task once, and every delayed task for the only time. */
+    /** Runs every repeated task once, and every delayed task that was not cancelled for the only time. */
     public void tick() {
         List<Runnable> due = List.copyOf(delayed);
         delayed.clear();
@@ -55,8 +55,13 @@ public final class ManualScheduler extends AbstractExecutorService implements Sc
 
     @Override
     public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
-        delayed.add(task);
-        return new Never();
+        Never future = new Never();
+        delayed.add(() -> {
+            if (future.complete(null)) {
+                task.run();
+            }
+        });
+        return future;
     }
 
     @Override

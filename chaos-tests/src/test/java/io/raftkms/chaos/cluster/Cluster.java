@@ -69,7 +69,7 @@ public interface Cluster extends AutoCloseable {
      * @param ready whether a vote that arrived now would be signed
      * @param cause why not
      * @param leader name of the leader, empty without one
-     * @param admitted names of the members with a link in state admitted: a validator node talks to them
+     * @param admitted names of the members with a link in state admitted: a validator node talks to them. For a relay, the leader
      * @param reachable names of the members that answered the one that was asked
      * @param drained names of the members that do not stand for election
      */
@@ -107,6 +107,10 @@ public interface Cluster extends AutoCloseable {
                         admitted.add(name);
                     }
                 }
+            }
+            if (status.path("leader").isTextual()
+                    && status.path("relays").findValuesAsText("state").contains("admitted")) {
+                admitted.add(status.path("leader").textValue());
             }
             return new ClusterStatus(
                     status.path("ready").asBoolean(),

@@ -221,12 +221,14 @@ public final class Kills {
                 .contains("leadership moved to");
     }
 
-    private Result judge(List<Round> rounds, LedgerView ledger) throws IOException, MalformedException {
+    private Result judge(List<Round> rounds, LedgerView ledger)
+            throws IOException, InterruptedException, MalformedException {
         List<Observation> seen = ObservationFiles.read(List.of(run.observations()));
         Judgement judgement = run.judge().judge(seen);
         Files.writeString(run.observations().resolveSibling("judgement.json"), judgement.json());
         faults.addAll(run.nodes().faults());
         faults.addAll(judgement.faultsOfHonestNodes());
+        faults.addAll(run.relays().judgeBothSides(run.judge(), seen));
         long lastAsked = seen.stream().mapToLong(Observation::beginNanos).max().orElse(0);
         judgement.unanswered().stream()
                 .filter(open -> open.beginNanos() < lastAsked)

@@ -52,6 +52,7 @@ public record Run(
         TestCluster members,
         Targets targets,
         Nodes nodes,
+        Relays relays,
         ObserverFile observer,
         Checker judge,
         Path observations,
@@ -59,6 +60,8 @@ public record Run(
     private static final String CHAIN_ID = "raftkms-chaos";
     /** {@code RAFTKMS_GUESS_VOTES=yes} lets members reserve votes before the nodes ask for them. */
     private static final boolean GUESSING = "yes".equals(System.getenv("RAFTKMS_GUESS_VOTES"));
+
+    private static final boolean RELAYS = "yes".equals(System.getenv("RAFTKMS_RELAYS"));
     /**
      * After this time without recovery a run is stuck. It is long, because a busy machine only makes a cluster slow: how
      * long a recovery takes is measured, and is no fault.
@@ -77,6 +80,7 @@ public record Run(
      * @param rate requests a second of each node
      * @param rawBytes how many of Celestia's raw bytes each honest node wants signed for each height; with 0, members
      *     sign none
+     * @param relays whether each node has a relay, in place of links of the members
      * @param again a command line that repeats the run
      */
     public record Plan(
@@ -87,7 +91,30 @@ public record Run(
             Distance distance,
             int rate,
             int rawBytes,
+            boolean relays,
             String again) {
+        /** With relays if the environment has {@code RAFTKMS_RELAYS=yes}. */
+        public Plan(
+                long seed,
+                Schedule schedule,
+                int honest,
+                int hostile,
+                Distance distance,
+                int rate,
+                int rawBytes,
+                String again) {
+            this(
+                    seed,
+                    schedule,
+                    honest,
+                    hostile,
+                    distance,
+                    rate,
+                    rawBytes,
+                    RELAYS,
+                    RELAYS ? "RAFTKMS_RELAYS=yes " + again : again);
+        }
+
         public Plan {
             if (honest < 1 || hostile < 0 || rate < 1 || rawBytes < 0) {
                 throw new IllegalArgumentException("no run without an honest node and a rate");
@@ -170,7 +197,9 @@ public record Run(
                 TestCluster members =
                         TestCluster.create(program, directory, CHAIN_ID, nodes.addresses(), key.file(), places);
                 EndsWithUs hook = new EndsWithUs(members::close);
-                Network network = new Network(members::processes, new Random(plan.seed()))) {
+                Relays relays = new Relays(program, members);
+                EndsWithUs relaysHook = new EndsWithUs(relays::close);
+                Network network = new Network(() -> processes(members, relays), new Random(plan.seed()))) {
             for (Place place : places) {
                 InetAddress bound = InetAddress.getByName(place.bound());
                 network.proxy(place.name(), place.ports().raft(), bound);
@@ -178,6 +207,9 @@ public record Run(
             }
             for (int i = 0; i < nodes.ports().size(); i++) {
                 network.proxy(nodes.names().get(i), nodes.ports().get(i), InetAddress.getByName(Nodes.BOUND));
+                if (plan.relays()) {
+                    relays.add(nodes.names().get(i), CHAIN_ID, nodes.addresses().get(i), places);
+                }
             }
             for (String from : members.names()) {
                 for (String to : members.names()) {
@@ -203,8 +235,14 @@ public record Run(
                     Set.of(key.publicKey()),
                     plan.rawBytes() > 0 ? Set.of(CHAIN_ID) : Set.of(),
                     GUESSING ? Set.of(CHAIN_ID) : Set.of());
-            return body.on(new Run(members, targets, nodes, observer, judge, observations, released));
+            return body.on(new Run(members, targets, nodes, relays, observer, judge, observations, released));
         }
+    }
+
+    private static Map<String, Long> processes(TestCluster members, Relays relays) {
+        Map<String, Long> all = new HashMap<>(members.processes());
+        all.putAll(relays.processes());
+        return all;
     }
 
     /** The disks and clocks of members that do not run yet, by their names; empty if no fault in the schedule needs them. */
@@ -226,6 +264,7 @@ public record Run(
     public void begin(int signatures) throws IOException {
         members.start();
         members.enrolNewChain();
+        relays.start();
         nodes.start();
         Awaitility.await("signatures").atMost(STUCK).until(() -> nodes.tally().signed() >= signatures);
     }

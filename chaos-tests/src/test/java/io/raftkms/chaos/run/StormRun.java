@@ -119,6 +119,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         Judgement judgement = run.judge().judge(seen);
         faults.addAll(run.nodes().faults());
         faults.addAll(judgement.faults());
+        faults.addAll(run.relays().judgeBothSides(run.judge(), seen));
         if (plan.honest() == 1 && plan.hostile() == 0) {
             judgement.refusals().forEach(refused -> faults.add("refused: " + refused));
         }

@@ -59,7 +59,8 @@ public record Strikes(Run run, Pulse pulse) {
     }
 
     /**
-     * Gives leadership to the member with the link, or takes it away from it, and waits for a signature.
+     * Gives leadership to the member with the link, or takes it away from it, and waits for a signature. A relay always asks
+     * the leader, so with relays there is nothing to arrange.
      *
      * @return the present time
      */
@@ -68,7 +69,7 @@ public record Strikes(Run run, Pulse pulse) {
         for (int i = 0; i < ARRANGEMENTS; i++) {
             members.awaitReady(NO_SIGNATURE);
             Member holder = members.awaitLinkHolder(NO_SIGNATURE);
-            if ((holder == members.awaitLeader()) == leaderHoldsLink) {
+            if (run.relays().areUsed() || (holder == members.awaitLeader()) == leaderHoldsLink) {
                 if (!pulse.awaitAskedAfter(run.observer().nowNanos(), NO_SIGNATURE)) {
                     throw new IllegalStateException("no signature within " + NO_SIGNATURE.toMinutes() + " minutes");
                 }

@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -247,6 +248,16 @@ public interface ClusterMember extends AutoCloseable {
         CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline);
 
         CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
+
+        /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
+        default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+        }
+
+        /** Takes a relay's report, and answers with what the relay has to know about the cluster. */
+        default CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+            return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+        }
 
         /**
          * Called when the certificate at the other end of a connection is rejected: it belongs to another cluster or an

@@ -36,6 +36,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,6 +47,9 @@ public final class PeerClients implements AutoCloseable {
     private static final Duration HANDSHAKE_AGAIN = Duration.ofSeconds(10);
 
     private final Map<MemberId, PeerChannel> channels = new ConcurrentHashMap<>();
+    /** For each channel, the member with the address that it leads to. */
+    private final Map<MemberId, MemberSettings.Member> members = new ConcurrentHashMap<>();
+
     private final Set<MemberId> guests = new HashSet<>();
     private final MemberId self;
     private final MemberTls tls;
@@ -88,6 +92,7 @@ public final class PeerClients implements AutoCloseable {
         for (MemberId id : Set.copyOf(channels.keySet())) {
             if (!wanted.contains(id) && !guests.contains(id)) {
                 channels.remove(id).end();
+                this.members.remove(id);
             }
         }
     }
@@ -112,7 +117,7 @@ public final class PeerClients implements AutoCloseable {
     /** Opens a channel to a member, unless there is already one to its address. */
     public synchronized void ensureChannel(MemberSettings.Member member) {
         PeerChannel there = channels.get(member.id());
-        if (closed || (there != null && leadsTo(there, member))) {
+        if (closed || (there != null && haveSamePort(members.get(member.id()), member))) {
             return;
         }
         try {
@@ -126,18 +131,22 @@ public final class PeerClients implements AutoCloseable {
         }
     }
 
-    private static boolean leadsTo(PeerChannel channel, MemberSettings.Member member) {
-        return channel.member().host().equals(member.host()) && channel.member().peerPort() == member.peerPort();
+    private static boolean haveSamePort(MemberSettings.Member one, MemberSettings.Member other) {
+        return one.host().equals(other.host()) && one.peerPort() == other.peerPort();
     }
 
     private void open(MemberSettings.Member member) throws SSLException {
         if (!member.id().equals(self)) {
-            channels.put(member.id(), new PeerChannel(member, tls, executor, timer));
+            HostPort port = new HostPort(member.host(), member.peerPort());
+            channels.put(
+                    member.id(),
+                    new PeerChannel(member.id().toString(), port, tls.forChannelTo(member.id()), executor, timer));
+            members.put(member.id(), member);
         }
     }
 
     public List<MemberSettings.Member> members() {
-        return channels.values().stream().map(PeerChannel::member).toList();
+        return List.copyOf(members.values());
     }
 
     /** Makes all further calls to a member over a new connection, with a new handshake. Calls in progress continue. */
@@ -220,6 +229,7 @@ public final class PeerClients implements AutoCloseable {
         closed = true;
         channels.values().forEach(PeerChannel::close);
         channels.clear();
+        members.clear();
     }
 
     /**
@@ -241,17 +251,17 @@ public final class PeerClients implements AutoCloseable {
         private static final long KEEP_ALIVE_TIMEOUT_SECONDS = 2;
         private static final long CLOSE_SECONDS = 2;
 
-        private final MemberSettings.Member member;
+        private final String whom;
         private final ManagedChannel channel;
         private final ScheduledExecutorService timer;
         private final ReconnectPace pace = new ReconnectPace();
 
-        PeerChannel(MemberSettings.Member member, MemberTls tls, Executor executor, ScheduledExecutorService timer)
-                throws SSLException {
-            this.member = member;
+        /** @param whom names the other end in failures */
+        PeerChannel(String whom, HostPort port, SslContext tls, Executor executor, ScheduledExecutorService timer) {
+            this.whom = whom;
             this.timer = timer;
-            this.channel = NettyChannelBuilder.forTarget(HostPort.of(member.host(), member.peerPort()))
-                    .sslContext(tls.forChannelTo(member.id()))
+            this.channel = NettyChannelBuilder.forTarget(HostPort.of(port.host(), port.port()))
+                    .sslContext(tls)
                     .proxyDetector(address -> null)
                     .disableRetry()
                     .idleTimeout(Long.MAX_VALUE, TimeUnit.DAYS)
@@ -323,10 +333,6 @@ public final class PeerClients implements AutoCloseable {
             }
         }
 
-        MemberSettings.Member member() {
-            return member;
-        }
-
         private final class Reply implements StreamObserver<byte[]> {
             private final CompletableFuture<byte[]> future;
 
@@ -342,7 +348,7 @@ public final class PeerClients implements AutoCloseable {
             @Override
             public void onError(Throwable failure) {
                 future.completeExceptionally(new PeerCallException(
-                        "No reply from " + member.id() + ": " + failure.getMessage(),
+                        "No reply from " + whom + ": " + failure.getMessage(),
                         failure,
                         CallerInterceptor.groupWithout(failure)));
             }

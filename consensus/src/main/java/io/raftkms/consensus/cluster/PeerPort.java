@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the other members' {@code Sign}, status and hello calls. It is a separate server that starts before Raft's
+ * Answers the other members' {@code Sign}, status and hello calls, and those of relays. It is a separate server that starts before Raft's
  * and stops after it, so a member can still answer while it starts or stops. A call needs a deadline. When the deadline
  * passes or the caller cancels, the handler's future is cancelled and its result dropped.
  */
@@ -63,7 +63,7 @@ public final class PeerPort implements AutoCloseable {
         try {
             Server server = PortBinding.withCallLimits(
                             NettyServerBuilder.forAddress(new InetSocketAddress(port.host(), port.port())))
-                    .sslContext(tls.forPort())
+                    .sslContext(tls.forPeerPort())
                     .maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
                     .permitKeepAliveTime(KEEP_ALIVE_TOLERATED_SECONDS, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
@@ -90,6 +90,14 @@ public final class PeerPort implements AutoCloseable {
                         PeerMethods.HELLO,
                         ServerCalls.asyncUnaryCall((request, reply) ->
                                 answer((caller, bytes, deadline) -> hello.apply(caller, bytes), request, reply)))
+                .addMethod(
+                        PeerMethods.RELAY_SIGN,
+                        ServerCalls.asyncUnaryCall((request, reply) ->
+                                answer(CallerInterceptor.RELAY.get(), handler::signForRelay, request, reply)))
+                .addMethod(
+                        PeerMethods.RELAY_STATUS,
+                        ServerCalls.asyncUnaryCall((request, reply) ->
+                                answer(CallerInterceptor.RELAY.get(), handler::statusForRelay, request, reply)))
                 .build();
     }
 
@@ -105,11 +113,15 @@ public final class PeerPort implements AutoCloseable {
     }
 
     @FunctionalInterface
-    private interface Call {
-        CompletableFuture<byte[]> answer(MemberId caller, byte[] request, Duration deadline);
+    private interface Call<T> {
+        CompletableFuture<byte[]> answer(T caller, byte[] request, Duration deadline);
     }
 
-    private static void answer(Call call, byte[] request, StreamObserver<byte[]> reply) {
+    private static void answer(Call<MemberId> call, byte[] request, StreamObserver<byte[]> reply) {
+        answer(CallerInterceptor.CALLER.get(), call, request, reply);
+    }
+
+    private static <T> void answer(T caller, Call<T> call, byte[] request, StreamObserver<byte[]> reply) {
         Deadline deadline = Context.current().getDeadline();
         if (deadline == null) {
             reply.onError(Status.INVALID_ARGUMENT
@@ -118,7 +130,7 @@ public final class PeerPort implements AutoCloseable {
             return;
         }
         Duration left = Duration.ofNanos(deadline.timeRemaining(TimeUnit.NANOSECONDS));
-        CompletableFuture<byte[]> answer = call.answer(CallerInterceptor.CALLER.get(), request, left);
+        CompletableFuture<byte[]> answer = call.answer(caller, request, left);
         ServerCallStreamObserver<byte[]> observer = (ServerCallStreamObserver<byte[]>) reply;
         observer.setOnCancelHandler(() -> answer.cancel(false));
         answer.whenComplete((bytes, failure) -> finish(observer, bytes, failure));

@@ -67,6 +67,11 @@ public record DataDirectory(Path root) {
         return root.resolve("drained");
     }
 
+    /** The names of relays that may not ask for anything. */
+    public Path revokedRelays() {
+        return root.resolve("revoked-relays");
+    }
+
     public Path lockFile() {
         return root.resolve("lock");
     }

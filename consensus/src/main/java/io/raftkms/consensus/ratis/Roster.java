@@ -4,10 +4,13 @@ import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ratis.RaftConnections.ConnectionProbe;
 import io.raftkms.consensus.tls.CertificateSubject;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
 import java.util.HashSet;
 import java.util.Optional;
@@ -40,6 +43,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * <tr><td>not a member, but configured in raftkms.toml, or admitted<td>yes<td>no
  * <tr><td>anybody else<td>no<td>no
  * </table>
+ *
+ * Relays have two methods of their own, which nobody else may call, and may call nothing else.
  *
  * A configured member that is not in the log (yet) may call because this member's log may be outdated: the others may
  * have added the caller while this member was away, and elected it leader. So may a member that others have named since
@@ -112,6 +117,9 @@ public final class Roster {
         /** The member named in the certificate of the current call. */
         public static final Context.Key<MemberId> CALLER = Context.key("raftkms-caller");
 
+        /** The relay that makes the current call of a relay's method. */
+        public static final Context.Key<RelayCaller> RELAY = Context.key("raftkms-relay");
+
         /** The certificate with which the connection of the current call was opened. */
         static final Context.Key<X509Certificate> CERTIFICATE = Context.key("raftkms-certificate");
 
@@ -139,6 +147,15 @@ public final class Roster {
             if (certificate.filter(revoked).isPresent()) {
                 call.close(refusal(caller.orElse(null)), new Metadata());
                 return new ServerCall.Listener<>() {};
+            }
+            if (PeerMethods.isOfRelays(call.getMethodDescriptor())) {
+                Optional<RelayIdentity> relay = certificate.flatMap(RelayIdentity::of);
+                if (relay.isEmpty()) {
+                    call.close(Status.PERMISSION_DENIED.withDescription("only relays may ask this"), new Metadata());
+                    return new ServerCall.Listener<>() {};
+                }
+                RelayCaller asking = new RelayCaller(relay.get(), addressOf(call));
+                return Contexts.interceptCall(Context.current().withValue(RELAY, asking), call, headers, next);
             }
             boolean hello =
                     call.getMethodDescriptor().getFullMethodName().equals(PeerMethods.HELLO.getFullMethodName());
@@ -181,6 +198,12 @@ public final class Roster {
             return entry.matches("[0-9]{1,18}") ? OptionalLong.of(Long.parseLong(entry)) : OptionalLong.empty();
         }
 
+        private static String addressOf(ServerCall<?, ?> call) {
+            return call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InetSocketAddress address
+                    ? address.getHostString()
+                    : "";
+        }
+
         private static Optional<X509Certificate> certificateOf(ServerCall<?, ?> call) {
             SSLSession session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
             if (session == null) {
@@ -221,7 +244,17 @@ public final class Roster {
         /** A method that no version offers: see {@link ConnectionProbe}. */
         public static final MethodDescriptor<byte[], byte[]> PROBE = method("Probe");
 
+        /** A relay asks for a signature. */
+        public static final MethodDescriptor<byte[], byte[]> RELAY_SIGN = method("RelaySign");
+        /** A relay reports on itself, and learns about the cluster. */
+        public static final MethodDescriptor<byte[], byte[]> RELAY_STATUS = method("RelayStatus");
+
         private PeerMethods() {}
+
+        static boolean isOfRelays(MethodDescriptor<?, ?> method) {
+            String name = method.getFullMethodName();
+            return name.equals(RELAY_SIGN.getFullMethodName()) || name.equals(RELAY_STATUS.getFullMethodName());
+        }
 
         private static MethodDescriptor<byte[], byte[]> method(String name) {
             return MethodDescriptor.<byte[], byte[]>newBuilder()

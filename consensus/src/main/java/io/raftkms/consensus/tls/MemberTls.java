@@ -197,8 +197,19 @@ public final class MemberTls implements MemberCertificates {
      * would keep the certificate of the first handshake, even if the caller has renewed it, and would not check it.
      */
     public SslContext forPort() throws SSLException {
+        return forPort(members);
+    }
+
+    /** As {@link #forPort}, but it accepts the cluster's relays too. */
+    public SslContext forPeerPort() throws SSLException {
+        Predicate<X509Certificate> accepted = ofMember(any -> true)
+                .or(certificate -> RelayIdentity.of(certificate).isPresent());
+        return forPort(new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused));
+    }
+
+    private SslContext forPort(ClusterTrust callers) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(keys)
-                .trustManager(members)
+                .trustManager(callers)
                 .clientAuth(ClientAuth.REQUIRE)
                 .sessionTimeout(NO_TICKETS_SECONDS);
         return GrpcSslContexts.configure(builder, SslProvider.JDK)
@@ -208,26 +219,35 @@ public final class MemberTls implements MemberCertificates {
 
     /** The context for a channel to one member. It accepts only this member. */
     public SslContext forChannelTo(MemberId member) throws SSLException {
+        return forChannel(keys, trusting(member::equals));
+    }
+
+    static SslContext forChannel(ReplaceableKey keys, ClusterTrust trust) throws SSLException {
         SslContextBuilder builder =
-                SslContextBuilder.forClient().keyManager(keys).trustManager(trusting(member::equals));
+                SslContextBuilder.forClient().keyManager(keys).trustManager(trust);
         return GrpcSslContexts.configure(builder, SslProvider.JDK)
                 .protocols(PROTOCOL)
                 .build();
     }
 
     private ClusterTrust trusting(Predicate<MemberId> accepted) {
-        return new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused);
+        return new ClusterTrust(() -> material, settings.clusterId(), clock, ofMember(accepted), refused);
+    }
+
+    static Predicate<X509Certificate> ofMember(Predicate<MemberId> accepted) {
+        return certificate ->
+                CertificateSubject.of(certificate).member().filter(accepted).isPresent();
     }
 
     /**
-     * Trusts a certificate if it passes the ordinary checks (chain, dates, host name) and names an accepted member of
+     * Trusts a certificate if it passes the ordinary checks (chain, dates, host name) and names an accepted part of
      * this cluster. A certificate of another cluster from the same CA therefore fails already in the handshake.
      */
     static final class ClusterTrust extends X509ExtendedTrustManager {
         private final Supplier<TlsMaterial> material;
         private final String clusterId;
         private final Clock clock;
-        private final Predicate<MemberId> accepted;
+        private final Predicate<X509Certificate> accepted;
         private final BiConsumer<Fault, String> refused;
         /** The revoked certificates whose calls have been reported. */
         private final Set<BigInteger> reported = ConcurrentHashMap.newKeySet();
@@ -247,7 +267,7 @@ public final class MemberTls implements MemberCertificates {
                 Supplier<TlsMaterial> material,
                 String clusterId,
                 Clock clock,
-                Predicate<MemberId> accepted,
+                Predicate<X509Certificate> accepted,
                 BiConsumer<Fault, String> refused) {
             this.material = material;
             this.clusterId = clusterId;
@@ -374,8 +394,7 @@ public final class MemberTls implements MemberCertificates {
 
         private void checkMember(X509Certificate certificate) throws CertificateException {
             CertificateSubject subject = CertificateSubject.of(certificate);
-            Optional<MemberId> member = subject.member();
-            if (member.isEmpty() || !subject.isOfCluster(clusterId) || !accepted.test(member.get())) {
+            if (!subject.isOfCluster(clusterId) || !accepted.test(certificate)) {
                 throw new CertificateException(
                         "certificate of " + subject.commonName().orElse("nobody") + " of " + subject.organizations()
                                 + " is not that of an expected member of cluster " + clusterId);

@@ -56,6 +56,15 @@ record TlsMaterial(
      */
     static TlsMaterial read(MemberSettings settings, MemberSettings.Tls files, String host, Instant now)
             throws MemberFaultException {
+        return read(files, now, checks -> checks.requireSubject(settings.self(), settings.clusterId(), host));
+    }
+
+    /** Checks whom a certificate names. */
+    interface SubjectCheck {
+        void run(CertificateChecks checks) throws MemberFaultException;
+    }
+
+    static TlsMaterial read(MemberSettings.Tls files, Instant now, SubjectCheck subject) throws MemberFaultException {
         List<X509Certificate> authorities = authorities(files, now);
         List<X509Certificate> chain = PemFiles.certificates(files.certificate());
         PrivateKey key = PemFiles.privateKey(files.key());
@@ -64,7 +73,7 @@ record TlsMaterial(
         checks.requireValidAt(now);
         checks.requireMatching(key, files.key());
         checks.requireIssuedBy(authorities, chain, now);
-        checks.requireSubject(settings.self(), settings.clusterId(), host);
+        subject.run(checks);
         checks.requireNotRevoked(revoked);
         try {
             return new TlsMaterial(authorities, chain, key, trustManager(authorities), revoked);
@@ -209,6 +218,17 @@ record TlsMaterial(
                                 + " among its subject alternative names. If the member"
                                 + " has moved there, renew its certificate, starting with `raftkms cluster cert request`,"
                                 + " and write the new address into raftkms.toml of every member");
+            }
+        }
+
+        void requireRelay() throws MemberFaultException {
+            CertificateSubject subject = CertificateSubject.of(certificate);
+            if (RelayIdentity.of(certificate).isEmpty()
+                    || subject.organizations().size() != 1) {
+                throw fault(
+                        Fault.TLS_IDENTITY_MISMATCH,
+                        "is that of " + subject.commonName().orElse("nobody")
+                                + ", not of a relay: `raftkms cluster relay add` makes one");
             }
         }
 

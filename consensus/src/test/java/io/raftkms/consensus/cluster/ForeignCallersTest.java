@@ -9,7 +9,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.ratis.Roster.PeerMethods;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.consensus.tls.RelayTls;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,11 +38,14 @@ import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -135,6 +140,41 @@ class ForeignCallersTest {
 
             assertStatus(Status.Code.UNAVAILABLE, () -> requestVote(channel, member.id(), member.id()));
         }
+    }
+
+    @Test
+    void relayMayCallNoMethodOfMembers() throws Exception {
+        MemberSettings.Tls files =
+                cluster.authority.issueRelay(directory.resolve("relay"), "node", TestCluster.CLUSTER_ID);
+        SslContext relay =
+                RelayTls.load(files, Clock.systemUTC(), (fault, detail) -> {}).forChannels();
+        ManagedChannel peer = track(
+                NettyChannelBuilder.forAddress("127.0.0.1", member.peerPort()).sslContext(relay));
+        ManagedChannel raft = track(
+                NettyChannelBuilder.forAddress("127.0.0.1", member.raftPort()).sslContext(relay));
+
+        for (MethodDescriptor<byte[], byte[]> method :
+                List.of(PeerMethods.SIGN, PeerMethods.STATUS, PeerMethods.HELLO)) {
+            assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, method));
+        }
+        assertStatus(Status.Code.UNAVAILABLE, () -> requestVote(raft, STRANGER, member.id()));
+    }
+
+    @Test
+    void memberMayCallNoMethodOfRelays() throws Exception {
+        ManagedChannel peer = track(NettyChannelBuilder.forAddress("127.0.0.1", member.peerPort())
+                .sslContext(ownTls().forChannelTo(member.id())));
+
+        assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, PeerMethods.RELAY_SIGN));
+        assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, PeerMethods.RELAY_STATUS));
+    }
+
+    private static byte[] call(ManagedChannel channel, MethodDescriptor<byte[], byte[]> method) {
+        return ClientCalls.blockingUnaryCall(
+                channel,
+                method,
+                CallOptions.DEFAULT.withDeadlineAfter(DEADLINE.toSeconds(), TimeUnit.SECONDS),
+                new byte[1]);
     }
 
     @Test

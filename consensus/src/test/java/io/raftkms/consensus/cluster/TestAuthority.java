@@ -2,6 +2,7 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.tls.RelayIdentity;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
@@ -47,12 +48,28 @@ final class TestAuthority {
 
     MemberSettings.Tls issue(
             Path directory, MemberId member, String clusterId, String address, Instant from, Instant until) {
+        return issue(directory, member.toString(), clusterId, address, from, until);
+    }
+
+    /** Writes the files of a relay, whose certificate names no chain. */
+    MemberSettings.Tls issueRelay(Path directory, String name, String clusterId) {
+        return issue(
+                directory,
+                RelayIdentity.commonName(name),
+                clusterId,
+                HOST,
+                now.minus(Duration.ofHours(1)),
+                now.plus(Duration.ofDays(1)));
+    }
+
+    private MemberSettings.Tls issue(
+            Path directory, String commonName, String clusterId, String address, Instant from, Instant until) {
         try {
             Files.createDirectories(directory);
             KeyPair own = newKeys();
             X500Name subject = new X500NameBuilder()
                     .addRDN(BCStyle.O, clusterId)
-                    .addRDN(BCStyle.CN, member.toString())
+                    .addRDN(BCStyle.CN, commonName)
                     .build();
             X509v3CertificateBuilder builder = builder(subject, own, from, until)
                     .addExtension(

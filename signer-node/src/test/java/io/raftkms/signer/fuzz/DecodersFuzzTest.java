@@ -58,6 +58,16 @@ class DecodersFuzzTest {
     }
 
     @FuzzTest
+    void relayReport(byte[] input) {
+        check("relayReport", input);
+    }
+
+    @FuzzTest
+    void relayAnswer(byte[] input) {
+        check("relayAnswer", input);
+    }
+
+    @FuzzTest
     void helloRequest(byte[] input) {
         check("helloRequest", input);
     }

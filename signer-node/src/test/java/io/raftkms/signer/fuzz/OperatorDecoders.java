@@ -49,7 +49,7 @@ final class OperatorDecoders {
         return List.of(
                 Decoder.of(
                         "configuration",
-                        "raftkms.toml, tmkms.toml",
+                        "raftkms.toml, tmkms.toml, relay.toml",
                         bytes -> ScratchFile.with("raftkms.toml", bytes, OperatorDecoders::configuration),
                         "signer.common.config.ConfigurationFile"),
                 Decoder.of(
@@ -77,6 +77,7 @@ final class OperatorDecoders {
 
     private static void configuration(Path file) {
         ConfigurationFile.read(file);
+        ConfigurationFile.readRelay(file);
     }
 
     private static void adminBody(byte[] bytes) throws Exception {

@@ -4,6 +4,8 @@ import io.raftkms.consensus.memory.HelloDoor;
 import io.raftkms.consensus.ratis.SerialFilter;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.admin.RelayReports.ToRelay;
 import io.raftkms.signer.member.signing.ForwardDoor;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -33,10 +35,24 @@ final class PeerDecoders {
                                 IllegalArgumentException.class, () -> AdminJson.read(bytes, MemberFacts.class)),
                         "signer.member.admin.AdminApi"),
                 Decoder.of(
+                        "relayReport",
+                        "a relay, RelayStatus",
+                        PeerDecoders::relayReport,
+                        "signer.member.admin.RelayReports"),
+                Decoder.of(
+                        "relayAnswer",
+                        "a member, RelayStatus",
+                        bytes -> Refusal.orResult(IllegalArgumentException.class, () -> ToRelay.read(bytes)),
+                        "signer.member.admin.RelayReports"),
+                Decoder.of(
                         "revivedException",
                         peer + ", exceptions of Ratis",
                         PeerDecoders::revived,
                         "consensus.ratis.SerialFilter"));
+    }
+
+    private static void relayReport(byte[] bytes) throws Exception {
+        Refusal.orResult(IllegalArgumentException.class, () -> FromRelay.read(bytes, List.of("chain-1")));
     }
 
     /** Ratis fails the call after any exception. So this only checks the cost, and that the call ends. */

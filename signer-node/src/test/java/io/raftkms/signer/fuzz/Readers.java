@@ -35,6 +35,8 @@ final class Readers {
             entry("signer.command.cli.StateImportCommand", "hands the bytes to StateFile"),
             entry("signer.command.cli.StateExportCommand", "hands the bytes to StateFile"),
             entry("signer.command.cli.StateCommand", "hands the bytes to RecoveryFile"),
+            entry("signer.relay.KnownMembers", "the relay's own list, handed to AdminJson"),
+            entry("signer.member.admin.RevokedRelays", "lines that must be names of relays"),
             entry("signer.command.growth.Growth", "hands the bytes to AdminJson"),
             entry("signer.command.growth.Handover", "hands the bytes to AdminJson"),
             entry("signer.command.home.ClusterHomes", "text of a configuration that was read before"),

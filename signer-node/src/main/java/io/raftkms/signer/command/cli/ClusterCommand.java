@@ -9,6 +9,7 @@ import io.raftkms.signer.command.cli.MembershipCommands.ClusterAddCommand;
 import io.raftkms.signer.command.cli.MembershipCommands.ClusterRemoveCommand;
 import io.raftkms.signer.command.cli.MembershipCommands.ClusterReplaceCommand;
 import io.raftkms.signer.command.cli.NewClusterCommand.ClusterInitCommand;
+import io.raftkms.signer.command.cli.RelayCommands.ClusterRelayCommand;
 import io.raftkms.signer.member.admin.AdminApi.DrainReport;
 import io.raftkms.signer.member.admin.AdminApi.Request;
 import io.raftkms.signer.member.admin.AdminApi.TransferReport;
@@ -37,6 +38,7 @@ import picocli.CommandLine.Option;
             ClusterRemoveCommand.class,
             ClusterReplaceCommand.class,
             CertificateCommand.class,
+            ClusterRelayCommand.class,
             ClusterFinalizeUpgradeCommand.class,
         })
 public final class ClusterCommand extends CommandGroup {

@@ -10,6 +10,7 @@ import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterReport.UnusedKey;
 import io.raftkms.signer.member.admin.NotReady;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.admin.SigningVerdict;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -138,10 +139,11 @@ final class ClusterStatus {
             Table links = new Table("%-16s %-18s %-9s %-18s %s", "LINK OF", "STATE", "AWAY", "ASKED", "VALIDATOR");
             for (ClusterReport.Member member : report.members()) {
                 members.row(member.name(), role(member), member.behind(), heard(member), member.address());
-                for (MemberFacts.Link link : links(member)) {
-                    String error = link.lastError() == null ? "" : "  " + link.lastError();
-                    links.row(member.name(), link.state(), away(link), link.lastAsked(), link.validator() + error);
-                }
+                links(member).forEach(link -> addBriefly(links, member.name(), link));
+            }
+            for (Relay relay : report.relays()) {
+                members.row(relay.title(), role(relay), null, relay.heardMs() + " ms", relay.address());
+                links(relay).forEach(link -> addBriefly(links, relay.title(), link));
             }
             Table chains = new Table("%-35s %-9s %-18s %s", "CHAIN", "KEY", "LAST POSITION", "ADDRESS");
             report.keys().forEach(key -> chains.row(key.chainId(), key.state(), Text.mark(key.mark()), key.address()));
@@ -150,6 +152,11 @@ final class ClusterStatus {
                 page.addAll(table.lines());
             }
             return page;
+        }
+
+        private static void addBriefly(Table links, String holder, MemberFacts.Link link) {
+            String error = link.lastError() == null ? "" : "  " + link.lastError();
+            links.row(holder, link.state(), away(link), link.lastAsked(), link.validator() + error);
         }
 
         /**
@@ -231,16 +238,11 @@ final class ClusterStatus {
                     heard(member),
                     member.behind(),
                     facts == null ? null : facts.version());
-            for (MemberFacts.Link link : links(member)) {
-                links.row(
-                        member.name(),
-                        link.state(),
-                        link.validator(),
-                        link.sinceSeconds() + " s",
-                        away(link),
-                        link.lastAsked(),
-                        link.lastError());
-            }
+            links(member).forEach(link -> add(links, member.name(), link));
+        }
+        for (Relay relay : report.relays()) {
+            members.row(relay.title(), role(relay), relay.address(), relay.heardMs() + " ms", null, relay.version());
+            links(relay).forEach(link -> add(links, relay.title(), link));
         }
         members.print(out);
         printPlaces(report, out);
@@ -253,6 +255,25 @@ final class ClusterStatus {
             keys.row(key.chainId(), key.state(), key.address(), Text.mark(key.mark()), note);
         }
         keys.print(out);
+    }
+
+    private static void add(Table links, String holder, MemberFacts.Link link) {
+        links.row(
+                holder,
+                link.state(),
+                link.validator(),
+                link.sinceSeconds() + " s",
+                away(link),
+                link.lastAsked(),
+                link.lastError());
+    }
+
+    private static String role(Relay relay) {
+        return relay.reachable() ? "relay" : "no answer";
+    }
+
+    private static List<MemberFacts.Link> links(Relay relay) {
+        return relay.reachable() ? relay.links() : List.of();
     }
 
     private static String role(ClusterReport.Member member) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.KeyFiles.ImportedKey;
@@ -53,6 +54,13 @@ abstract class NewClusterCommand extends BaseCommand {
             description = "A validator node's priv_validator_laddr, as the members reach it: " + ValidatorAddress.FORM
                     + ". If repeated, the nodes belong to one validator with one key.")
     private List<String> validators;
+
+    @Option(
+            names = "--relay",
+            paramLabel = "NAME",
+            description = "Also make the home of a relay of this name, for the validator node's host. Then only the"
+                    + " relay dials --validator, usually tcp://127.0.0.1:26658.")
+    private String relay;
 
     @Option(
             names = "--key",
@@ -123,9 +131,8 @@ abstract class NewClusterCommand extends BaseCommand {
 
     /** The cluster that the options describe, with a new cluster id; fails if they contradict each other. */
     final ClusterPlan plan() {
-        require(
-                chainId.matches("[A-Za-z0-9_.-]{1,50}"),
-                "--chain-id is 1-50 letters, digits, hyphens, underscores and dots");
+        requireChainId(this, chainId);
+        requireValidators(this, validators);
         require(members.size() <= MAX_MEMBERS, "a cluster has at most " + MAX_MEMBERS + " members");
         require(
                 certificateDays >= 1 && certificateDays <= caDays && caDays <= 36_500,
@@ -133,29 +140,45 @@ abstract class NewClusterCommand extends BaseCommand {
         if (members.size() % 2 == 0 && !allowEven) {
             throw new CommandException(MessageCode.EVEN_CLUSTER, evenNumber(members.size()));
         }
+        if (relay != null) {
+            require(
+                    RelayIdentity.NAME.matcher(relay).matches(),
+                    "--relay is 1-32 lower-case letters, digits and hyphens");
+            require(members.size() > 1, "--relay needs a cluster of several members");
+            require(
+                    members.stream().noneMatch(member -> member.startsWith(ClusterHomes.RELAY_DIRECTORY + "=")),
+                    "with --relay, no member can have the name " + ClusterHomes.RELAY_DIRECTORY);
+        }
         byte[] suffix = new byte[4];
         environment.random().nextBytes(suffix);
         return new ClusterPlan(
                 chainId + "-" + HexFormat.of().formatHex(suffix),
                 chainId,
                 MemberPlans.of(members, this),
-                validatorAddresses(),
+                validators,
                 allowEven && members.size() % 2 == 0,
                 Duration.ofDays(caDays),
-                Duration.ofDays(certificateDays));
+                Duration.ofDays(certificateDays),
+                Optional.ofNullable(relay));
     }
 
-    private List<String> validatorAddresses() {
+    static void requireChainId(BaseCommand command, String chainId) {
+        command.require(
+                chainId.matches("[A-Za-z0-9_.-]{1,50}"),
+                "--chain-id is 1-50 letters, digits, hyphens, underscores and dots");
+    }
+
+    static void requireValidators(BaseCommand command, List<String> validators) {
         for (String validator : validators) {
-            require(
+            command.require(
                     ValidatorAddress.parse(validator, Path.of("/")).isPresent(),
                     "--validator " + validator + " " + ValidatorAddress.refusal(validator));
-            require(
+            command.require(
                     !validator.startsWith("unix://") || validator.startsWith("unix:///"),
                     "--validator " + validator + " needs an absolute path: unix:///path");
         }
-        require(validators.stream().distinct().count() == validators.size(), "the same --validator is given twice");
-        return List.copyOf(validators);
+        command.require(
+                validators.stream().distinct().count() == validators.size(), "the same --validator is given twice");
     }
 
     /** A sentence for an operator who is about to have an even number of members. */
@@ -247,6 +270,10 @@ abstract class NewClusterCommand extends BaseCommand {
                 out.println(evenNumber(plan.members().size()));
             }
             plan.members().forEach(member -> printMember(out, member));
+            plan.relayPlan().ifPresent(relay -> {
+                out.println();
+                RelayCommands.printHome(out, relay, directory.resolve(ClusterHomes.RELAY_DIRECTORY));
+            });
             Path ca = directory.resolve(ClusterHomes.CA_DIRECTORY);
             out.println();
             out.println("The CA key, " + ca.resolve("ca.key") + ", can create new members: keep " + ca
@@ -263,7 +290,8 @@ abstract class NewClusterCommand extends BaseCommand {
                 return;
             }
             out.println("Member " + member.id().name() + " on " + member.host() + ": ports " + member.raftPort()
-                    + " and " + member.peerPort() + " open to the other members only");
+                    + " and " + member.peerPort() + " open to the other members only"
+                    + (plan.relay().isPresent() ? ", and " + member.peerPort() + " to the relay" : ""));
             out.println("  copy    scp -rp " + home + " "
                     + Text.shellWord(SocketAddressText.bracketed(member.host()) + ":" + target));
             out.println("  verify  there: chmod -R go= " + target + " && openssl x509 -in " + target
@@ -299,10 +327,13 @@ abstract class NewClusterCommand extends BaseCommand {
             out.println("  " + step++ + ". raftkms cluster status -c HOME/raftkms.toml says READY.");
             out.println("  " + step++
                     + ". Remove both the key and the state file from the node. In its config.toml, set"
-                    + " priv_validator_laddr so that the members reach it at " + String.join(", ", plan.validators())
+                    + " priv_validator_laddr so that "
+                    + (plan.relay().isPresent() ? "the relay reaches" : "the members reach") + " it at "
+                    + String.join(", ", plan.validators())
                     + ".");
-            out.println("  " + step
-                    + ". Start the node. It exits if no signer connects within 3 s: let its service unit restart it.");
+            out.println(
+                    "  " + step + (plan.relay().isPresent() ? ". Start the relay, then the node." : ". Start the node.")
+                            + " It exits if no signer connects within 3 s: let its service unit restart it.");
         }
 
         private Path home(MemberPlan member) {

@@ -3,6 +3,7 @@ package io.raftkms.signer.command.cli;
 import io.raftkms.signer.command.cli.ClusterStatus.TopCommand;
 import io.raftkms.signer.command.cli.PauseCommands.PauseCommand;
 import io.raftkms.signer.command.cli.PauseCommands.ResumeCommand;
+import io.raftkms.signer.command.cli.RelayCommands.RelayCommand;
 import io.raftkms.signer.command.cli.StartCommand.ReloadCommand;
 import io.raftkms.signer.command.cli.keys.LedgerCommand;
 import io.raftkms.signer.command.cli.keys.SoftsignCommand;
@@ -39,6 +40,7 @@ public final class Program {
             DoctorCommand.class,
             StartCommand.class,
             ReloadCommand.class,
+            RelayCommand.class,
             TopCommand.class,
             StateCommand.class,
             PauseCommand.class,

@@ -71,7 +71,12 @@ final class StartCommand extends BaseCommand {
         Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
         SignerNode node = started(configuration, failStop);
         running.set(node);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node), "stop"));
+        return runUntilStopped(node::close);
+    }
+
+    /** Waits for SIGTERM or SIGINT, then closes and ends the process. */
+    static int runUntilStopped(Runnable close) throws InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(close), "stop"));
         new CountDownLatch(1).await();
         return ExitCode.OK.code();
     }
@@ -111,9 +116,9 @@ final class StartCommand extends BaseCommand {
     }
 
     /** An orderly stop ends with exit code 0, not with the code of the signal. */
-    private static void stop(SignerNode node) {
+    private static void stop(Runnable close) {
         try {
-            node.close();
+            close.run();
             LOG.info("stopped");
             LogSetup.flush();
         } finally {

@@ -2,6 +2,7 @@ package io.raftkms.signer.command.home;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.command.home.CertificateRenewal.CertificateRequest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
@@ -133,6 +135,26 @@ public final class CertificateAuthority {
      */
     public X509Certificate certify(CertificateRequest request, Duration validity) {
         return certify(request.member(), request.host(), request.key(), validity);
+    }
+
+    /** Issues a relay's certificate, which is good only for calling members: see {@link RelayIdentity}. */
+    public Credential issueRelay(String relay, List<String> chains, Duration validity) {
+        try {
+            KeyPair pair = keyPair();
+            JcaX509v3CertificateBuilder builder =
+                    builder(name(RelayIdentity.commonName(relay)), pair.getPublic(), validity);
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+            builder.addExtension(
+                    Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
+            GeneralName[] allowed = chains.stream()
+                    .map(chain -> new GeneralName(GeneralName.uniformResourceIdentifier, RelayIdentity.uriOf(chain)))
+                    .toArray(GeneralName[]::new);
+            builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(allowed));
+            return new Credential(sign(builder, own.key()), pair.getPrivate());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("cannot issue a certificate for relay " + relay, e);
+        }
     }
 
     private X509Certificate certify(MemberId member, String host, PublicKey key, Duration validity) {

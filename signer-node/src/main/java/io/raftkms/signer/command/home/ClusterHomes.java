@@ -8,7 +8,9 @@ import io.raftkms.protocol.files.KeyFiles.SoftsignKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.command.home.NewConfiguration.Derived;
 import io.raftkms.signer.command.home.NewFiles.StagedDirectory;
+import io.raftkms.signer.command.home.RelayHome.RelayPlan;
 import io.raftkms.signer.common.config.Configuration;
+import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.origin.HomeOrigin;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,6 +33,9 @@ public final class ClusterHomes {
     /** Name of the CA's directory, next to the homes. */
     public static final String CA_DIRECTORY = "ca";
 
+    /** Name of the relay's home, next to those of the members. */
+    public static final String RELAY_DIRECTORY = "relay";
+
     private static final int MAX_KEY_FILE = 64 * 1024;
 
     private final Clock clock;
@@ -41,6 +46,7 @@ public final class ClusterHomes {
      *
      * @param validators addresses of the validator nodes, in the form of the configuration
      * @param allowEven whether the number of members may be even
+     * @param relay name of the relay that dials the validator nodes; empty if the members dial them
      */
     public record ClusterPlan(
             String clusterId,
@@ -49,10 +55,40 @@ public final class ClusterHomes {
             List<String> validators,
             boolean allowEven,
             Duration caValidity,
-            Duration memberValidity) {
+            Duration memberValidity,
+            Optional<String> relay) {
+        /** A cluster whose members dial the validator nodes. */
+        public ClusterPlan(
+                String clusterId,
+                String chainId,
+                List<MemberPlan> members,
+                List<String> validators,
+                boolean allowEven,
+                Duration caValidity,
+                Duration memberValidity) {
+            this(clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, Optional.empty());
+        }
+
         public ClusterPlan {
             members = List.copyOf(members);
             validators = List.copyOf(validators);
+        }
+
+        /** The validator nodes that the members themselves dial. */
+        List<String> directLinks() {
+            return relay.isPresent() ? List.of() : validators;
+        }
+
+        public Optional<RelayPlan> relayPlan() {
+            return relay.map(name -> new RelayPlan(
+                    name,
+                    members.stream()
+                            .map(one -> new SocketAddressText(one.host(), one.peerPort()))
+                            .toList(),
+                    validators.stream()
+                            .map(address -> new RelayHome.Node(chainId, address))
+                            .toList(),
+                    memberValidity));
         }
 
         /** Path of the chain's key in every home. */
@@ -199,6 +235,14 @@ public final class ClusterHomes {
                             home.resolve(HomeOrigin.FILE), origin.get().text());
                 }
                 HomeLayout.writeIdentity(home, new Identity(plan.clusterId(), member.id()));
+            }
+            if (plan.relayPlan().isPresent()) {
+                RelayHome.write(
+                        authority,
+                        authority.credential().certificatePem(),
+                        plan.relayPlan().get(),
+                        random,
+                        staged.path().resolve(RELAY_DIRECTORY));
             }
             if (beside.isPresent()) {
                 NewFiles.writeSecret(

@@ -77,7 +77,7 @@ public final class JoiningHome {
      * Writes the combined lists of certificates that the cluster refuses. Without them, the new member would accept a
      * stolen certificate. A list is next to ca.pem on every member, and may also be next to that of the CA.
      */
-    private static void writeRevoked(Path home, Path... authorities) throws IOException {
+    static void writeRevoked(Path home, Path... authorities) throws IOException {
         Set<String> lines = new LinkedHashSet<>();
         for (Path authority : authorities) {
             Path file = authority.resolveSibling(REVOKED);

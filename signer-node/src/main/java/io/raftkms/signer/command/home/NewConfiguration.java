@@ -51,10 +51,10 @@ public final class NewConfiguration {
         toml.append("[[chain]]\n");
         append(toml, "id", cluster.chainId());
         toml.append("key_format = { type = \"hex\" }\n");
-        if (cluster.validators().size() > 1) {
+        if (cluster.directLinks().size() > 1) {
             toml.append("# The validator nodes below are one validator, with one key.\nshared_key = true\n");
         }
-        for (String address : cluster.validators()) {
+        for (String address : cluster.directLinks()) {
             appendValidator(toml, cluster.chainId(), address);
         }
         appendKey(toml, cluster.chainId(), format);
@@ -117,7 +117,7 @@ public final class NewConfiguration {
         toml.append('\n');
     }
 
-    private static void appendValidator(StringBuilder toml, String chainId, String address) {
+    static void appendValidator(StringBuilder toml, String chainId, String address) {
         toml.append("\n[[validator]]\n");
         append(toml, "chain_id", chainId);
         append(toml, "addr", address);

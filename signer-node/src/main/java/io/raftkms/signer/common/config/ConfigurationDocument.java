@@ -30,7 +30,8 @@ public final class ConfigurationDocument {
                             AdminSettings.TABLE,
                             LogSettings.TABLE,
                             AuditSettings.TABLE,
-                            DiskSettings.TABLE))
+                            DiskSettings.TABLE,
+                            RelayConfiguration.TABLE))
             .flatMap(List::stream)
             .toList();
 

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -39,6 +40,15 @@ public final class ConfigurationFile {
 
     /** Reads raftkms.toml or tmkms.toml, under any name. */
     public static ConfigurationReading read(Path given) {
+        return read(given, ConfigurationFile::ofMember);
+    }
+
+    /** Reads relay.toml, under any name; the result is {@code OfRelay} or {@code Invalid}. */
+    public static ConfigurationReading readRelay(Path given) {
+        return read(given, ConfigurationFile::ofRelay);
+    }
+
+    private static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         Path file = given.toAbsolutePath().normalize();
         if (Files.isDirectory(file)) {
             return unreadable(file + " is a directory; " + meantBy(file));
@@ -61,7 +71,7 @@ public final class ConfigurationFile {
             if (!toml.hasErrors() && toml.isEmpty()) {
                 return invalid(ConfigurationFault.MISSING_KEY, "the file is empty, or all of it is commented out");
             }
-            return reading(toml, text, file);
+            return reading(toml, text, file, tables);
         } catch (NoSuchFileException e) {
             return invalid(ConfigurationFault.FILE_MISSING, file + " does not exist");
         } catch (CharacterCodingException e) {
@@ -101,7 +111,9 @@ public final class ConfigurationFile {
      */
     public static ConfigurationReading parse(String text, Path file) {
         int tooDeep = Nesting.tooDeepAt(text);
-        return tooDeep >= 0 ? nestedTooDeep(text, tooDeep) : reading(Toml.parse(text), text, file);
+        return tooDeep >= 0
+                ? nestedTooDeep(text, tooDeep)
+                : reading(Toml.parse(text), text, file, ConfigurationFile::ofMember);
     }
 
     private static ConfigurationReading nestedTooDeep(String text, int at) {
@@ -112,12 +124,32 @@ public final class ConfigurationFile {
         return new ConfigurationReading.Invalid(List.of(new Problem(spot, ConfigurationFault.SYNTAX, limit)));
     }
 
-    private static ConfigurationReading reading(TomlParseResult toml, String text, Path file) {
+    private static ConfigurationReading reading(
+            TomlParseResult toml, String text, Path file, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         if (toml.hasErrors()) {
             return new ConfigurationReading.Invalid(
                     toml.errors().stream().map(error -> syntax(error, text)).toList());
         }
-        Reading reading = new Reading(file);
+        return tables.apply(toml, new Reading(file));
+    }
+
+    private static ConfigurationReading ofRelay(TomlTable toml, Reading reading) {
+        if (toml.contains("cluster") || toml.contains("providers")) {
+            return invalid(
+                    ConfigurationFault.CONFLICT,
+                    "this is the file of a member; a relay has a relay.toml, which raftkms cluster relay add writes");
+        }
+        return RelayConfiguration.read(new Section(RelayConfiguration.FILE, toml, Spot.START, reading))
+                .<ConfigurationReading>map(valid -> new ConfigurationReading.OfRelay(valid, reading.notices()))
+                .orElseGet(() -> new ConfigurationReading.Invalid(reading.problems()));
+    }
+
+    private static ConfigurationReading ofMember(TomlTable toml, Reading reading) {
+        if (toml.contains("relay")) {
+            return invalid(
+                    ConfigurationFault.CONFLICT,
+                    "this is the file of a relay, and only raftkms relay takes it; run other commands on a member");
+        }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));
         return configuration

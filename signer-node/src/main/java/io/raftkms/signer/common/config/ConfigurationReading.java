@@ -32,6 +32,14 @@ public sealed interface ConfigurationReading {
         }
     }
 
+    /** The file is that of a relay, and can be used. */
+    record OfRelay(RelayConfiguration configuration, List<Notice> notices) implements ConfigurationReading {
+        @Override
+        public List<YubiHsmAccess> yubiHsms() {
+            return List.of();
+        }
+    }
+
     /** The kinds of error in a configuration file; the command line gives each its message code. */
     public enum ConfigurationFault {
         /** The file does not exist, or there is none in the places that are searched. */

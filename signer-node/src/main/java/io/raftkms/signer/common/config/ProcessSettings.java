@@ -55,16 +55,7 @@ public final class ProcessSettings {
 
         static final Key<SocketAddressText> LISTEN = Key.optional(
                 "listen",
-                ValueTypes.text(300)
-                        .then(
-                                "`host:port`; port 0 takes any free one",
-                                (text, place) -> SocketAddressText.parse(text)
-                                        .or(() -> place.refuse(
-                                                ConfigurationFault.BAD_VALUE,
-                                                ValueTypes.quoted(text) + " "
-                                                        + SocketAddressText.refusal(
-                                                                text, "host:port", "127.0.0.1:26680"))),
-                                address -> ValueTypes.quoted(address.toString())),
+                ValueTypes.hostAndPort("`host:port`; port 0 takes any free one", "127.0.0.1:26680"),
                 DEFAULT_LISTEN,
                 "Address of the cluster's page, `/healthz`, `/readyz`, `/metrics` and `/api/status`. It needs no login and"
                         + " changes nothing; keep it on loopback or behind a firewall. If the default port is taken, the"

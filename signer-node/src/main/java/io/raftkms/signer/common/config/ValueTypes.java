@@ -4,6 +4,7 @@ import static io.raftkms.signer.common.config.ConfigurationReading.Configuration
 import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.OUT_OF_RANGE;
 import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.WRONG_TYPE;
 
+import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.Section.Entry;
 import io.raftkms.signer.common.config.Section.Key;
@@ -46,6 +47,17 @@ final class ValueTypes {
 
     static ValueType<Object> anything() {
         return new ValueType<>("not supported", (value, place) -> Optional.of(value), String::valueOf);
+    }
+
+    static ValueType<SocketAddressText> hostAndPort(String description, String example) {
+        return text(300)
+                .then(
+                        description,
+                        (text, place) -> SocketAddressText.parse(text)
+                                .or(() -> place.refuse(
+                                        ConfigurationFault.BAD_VALUE,
+                                        quoted(text) + " " + SocketAddressText.refusal(text, "host:port", example))),
+                        address -> quoted(address.toString()));
     }
 
     static ValueType<Boolean> bool() {

@@ -472,7 +472,7 @@ public final class AdminApi {
             return new LedgerReport(self, appliedIndex, HexFormat.of().formatHex(ledger.hash()), keys(ledger));
         }
 
-        static List<Key> keys(LedgerState ledger) {
+        public static List<Key> keys(LedgerState ledger) {
             return ledger.keys().stream().map(Key::of).toList();
         }
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,15 +67,21 @@ public final class AdminRoutes {
         this.groups = List.copyOf(groups);
     }
 
-    Router readOnly() {
+    /** The routes that members and relays have alike. */
+    static Router health(Vertx vertx, Supplier<Optional<String>> notReady, Supplier<String> metrics) {
         Router router = Router.router(vertx);
         router.route().failureHandler(AdminRoutes::failed);
         read(router, "/healthz").handler(context -> text(context, OK, "ok\n"));
-        read(router, "/readyz").handler(this::ready);
+        read(router, "/readyz").handler(context -> ready(context, notReady.get()));
         read(router, "/metrics")
                 .handler(context -> context.response()
                         .putHeader("content-type", SignerMetrics.CONTENT_TYPE)
-                        .end(metrics.text()));
+                        .end(metrics.get()));
+        return router;
+    }
+
+    Router readOnly() {
+        Router router = health(vertx, () -> view.notReady().map(NotReady::cause), metrics::text);
         read(router, "/api/status").handler(context -> answer(context, view.report()));
         groups.stream().filter(RouteGroup::readOnly).forEach(group -> group.addTo(router));
         return router;
@@ -104,12 +111,11 @@ public final class AdminRoutes {
         return router.route(path).method(HttpMethod.GET).method(HttpMethod.HEAD);
     }
 
-    private void ready(RoutingContext context) {
-        Optional<NotReady> notReady = view.notReady();
+    private static void ready(RoutingContext context, Optional<String> notReady) {
         text(
                 context,
                 notReady.isPresent() ? UNAVAILABLE : OK,
-                notReady.map(why -> "not ready: " + why.cause() + "\n").orElse("ready\n"));
+                notReady.map(why -> "not ready: " + why + "\n").orElse("ready\n"));
     }
 
     static <T> void post(

@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.admin;
 
+import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
@@ -79,6 +80,39 @@ public final class AdminServer implements AutoCloseable {
     /** The admin side of a member that cannot start yet: {@code /readyz} and all commands are answered with the reason. */
     public static AdminServer notYet(Vertx vertx, CommandException why) {
         return new AdminServer(vertx, () -> AdminRoutes.notYet(vertx, why), () -> AdminRoutes.notYet(vertx, why));
+    }
+
+    /**
+     * The admin side of a relay: only {@code /healthz}, {@code /readyz} and {@code /metrics}.
+     *
+     * @param notReady why a vote would not be signed; empty if it would be signed
+     */
+    public static AdminServer ofRelay(Vertx vertx, Supplier<Optional<String>> notReady, Supplier<String> metrics) {
+        Supplier<Router> routes = () -> AdminRoutes.health(vertx, notReady, metrics);
+        return new AdminServer(vertx, routes, routes);
+    }
+
+    /**
+     * Opens the read side. A taken port is an error only if somebody chose it: a process signs without it, too.
+     *
+     * @param setting where an operator chooses the address
+     * @return the port
+     */
+    public int listenHttp(SocketAddressText listen, boolean chosen, String setting) {
+        try {
+            return listenHttp(listen.host(), listen.port());
+        } catch (CommandException failed) {
+            if (chosen || failed.failures().get(0).code() != MessageCode.PORT_IN_USE) {
+                throw failed;
+            }
+            int free = listenHttp(listen.host(), 0);
+            LOG.warn(
+                    "HTTP port {} is taken, so this process uses port {} until its next start; set {} to choose one",
+                    listen,
+                    free,
+                    setting);
+            return free;
+        }
     }
 
     /**

@@ -5,15 +5,24 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.signing.Guesses;
+import io.raftkms.signer.member.signing.LinkStatus;
+import io.raftkms.signer.member.signing.LinkStatus.LastAnswers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -49,6 +58,12 @@ public record ClusterReport(
     @JsonProperty("verdict")
     public SigningVerdict verdict() {
         return SigningVerdict.of(this);
+    }
+
+    /** The relays that members have heard in the last minutes; in the JSON too. */
+    @JsonProperty(value = "relays", access = JsonProperty.Access.READ_ONLY)
+    public List<Relay> relays() {
+        return Relay.newest(members);
     }
 
     /**
@@ -115,6 +130,7 @@ public record ClusterReport(
      * @param warnings what else needs attention, one sentence each; null if the member does not report it
      * @param follows name of the leader that the member hears, its own if it leads; empty if it hears none, null if the
      *     member does not report it
+     * @param relays those that the member has heard in the last minutes; null if the member does not report it
      */
     public record MemberFacts(
             String version,
@@ -126,7 +142,23 @@ public record ClusterReport(
             List<String> commits,
             Long timeMs,
             List<String> warnings,
-            String follows) {
+            String follows,
+            List<Relay> relays) {
+        /** For a member that has heard no relay. */
+        public MemberFacts(
+                String version,
+                List<Link> links,
+                List<Key> keys,
+                Disk disk,
+                Place place,
+                Certificate certificate,
+                List<String> commits,
+                Long timeMs,
+                List<String> warnings,
+                String follows) {
+            this(version, links, keys, disk, place, certificate, commits, timeMs, warnings, follows, List.of());
+        }
+
         /** For a member that reports neither commits nor its time. */
         public MemberFacts(
                 String version, List<Link> links, List<Key> keys, Disk disk, Place place, Certificate certificate) {
@@ -144,8 +176,22 @@ public record ClusterReport(
         }
 
         /** The same facts, with the leader that the member hears and what is left of its links' failures. */
-        MemberFacts with(List<Link> now, String leader) {
-            return new MemberFacts(version, now, keys, disk, place, certificate, commits, timeMs, warnings, leader);
+        MemberFacts with(UnaryOperator<List<Link>> left, String leader) {
+            List<Relay> heard = relays.stream()
+                    .map(relay -> relay.with(left.apply(relay.links())))
+                    .toList();
+            return new MemberFacts(
+                    version,
+                    left.apply(links),
+                    keys,
+                    disk,
+                    place,
+                    certificate,
+                    commits,
+                    timeMs,
+                    warnings,
+                    leader,
+                    heard);
         }
 
         boolean leads(String name) {
@@ -254,6 +300,35 @@ public record ClusterReport(
                 String lastError,
                 Double roundTripMs,
                 Answers answers) {
+            public static List<Link> of(List<LinkStatus> links, Instant now) {
+                return links.stream().map(link -> of(link, now)).toList();
+            }
+
+            private static Link of(LinkStatus link, Instant now) {
+                Function<Instant, Long> millisSince =
+                        at -> Math.max(0, Duration.between(at, now).toMillis());
+                LastAnswers answers = link.answers();
+                Optional<LastAnswers.Failure> failure = answers.last();
+                return new Link(
+                        link.id().chainId(),
+                        link.id().validator(),
+                        link.state().text(),
+                        TimeUnit.MILLISECONDS.toSeconds(millisSince.apply(link.since())),
+                        link.requests(),
+                        link.lastAsked().map(HeightRoundStep::toString).orElse(null),
+                        link.lastError().orElse(null),
+                        link.roundTrip().map(away -> away.toNanos() / 1e6).orElse(null),
+                        new Answers(
+                                answers.signed().map(millisSince).orElse(null),
+                                answers.late(),
+                                answers.failures(),
+                                failure.map(LastAnswers.Failure::at)
+                                        .map(millisSince)
+                                        .orElse(null),
+                                failure.map(LastAnswers.Failure::refused).orElse(false),
+                                failure.map(LastAnswers.Failure::reason).orElse(null)));
+            }
+
             /** The same link, without failures whose cause has ended. */
             Link withoutFailures() {
                 return new Link(

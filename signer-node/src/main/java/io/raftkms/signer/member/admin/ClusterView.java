@@ -109,7 +109,7 @@ public final class ClusterView {
     private MemberFacts facts() {
         MemberFacts own = ownFacts.get();
         return own.with(
-                ended.withoutResolved(own.links(), member.ledger()),
+                links -> ended.withoutResolved(links, member.ledger()),
                 leader().map(MemberId::name).orElse(""));
     }
 

@@ -3,6 +3,7 @@ package io.raftkms.signer.member.admin;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterReport.UnusedKey;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -48,6 +49,10 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
     /** Longer than the blocks of any chain take. The alert for a chain that is not signed waits as long. */
     private static final long QUIET_MS = TimeUnit.MINUTES.toMillis(3);
 
+    private static final NotReady NO_LINK = new NotReady(
+            "no member has a link to a validator node",
+            "start its relay, or add its [[validator]] to raftkms.toml and run raftkms reload -c FILE");
+
     private static final Pattern HEIGHT = Pattern.compile("([0-9]{1,18})/.*");
 
     /** {@code SIGNING: CHAIN at POSITION}, or {@code NOT SIGNING: CAUSE: COMMAND}. */
@@ -67,8 +72,8 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                 .findFirst();
     }
 
-    /** A link with the name of its member. */
-    private record MemberLink(String member, MemberFacts.Link link) {
+    /** @param holder {@code member NAME} or {@code relay NAME} */
+    private record MemberLink(String holder, MemberFacts.Link link) {
         boolean admitted() {
             return LinkState.ADMITTED.text().equals(link.state());
         }
@@ -103,6 +108,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
     private static final class Judge {
         private final ClusterReport report;
         private final List<ClusterReport.Member> answering;
+        private final List<Relay> relays;
         private final List<MemberLink> links;
         private final List<String> chains;
         private final Optional<String> otherLeader;
@@ -112,10 +118,15 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
             this.answering = report.members().stream()
                     .filter(member -> member.facts() != null)
                     .toList();
-            this.links = answering.stream()
-                    .filter(member -> member.facts().links() != null)
-                    .flatMap(member -> member.facts().links().stream().map(link -> new MemberLink(member.name(), link)))
-                    .toList();
+            this.relays = report.relays();
+            Stream<MemberLink> direct = answering.stream()
+                    .flatMap(member ->
+                            links(member).stream().map(link -> new MemberLink("member " + member.name(), link)));
+            Stream<MemberLink> relayed = relays.stream()
+                    .filter(Relay::reachable)
+                    .flatMap(relay ->
+                            relay.links().stream().map(link -> new MemberLink("relay " + relay.name(), link)));
+            this.links = Stream.concat(direct, relayed).toList();
             this.chains = Stream.concat(
                             links.stream().map(seen -> seen.link().chainId()),
                             answering.stream()
@@ -157,9 +168,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                         .or(() -> own);
             }
             if (chains.isEmpty() && links.isEmpty()) {
-                return Optional.of(new NotReady(
-                        "no member has a link to a validator node",
-                        "add its [[validator]] to raftkms.toml and run raftkms reload -c FILE"));
+                return Optional.of(NO_LINK);
             }
             return chains.stream()
                     // Without a leader, this member's ledger is old.
@@ -318,7 +327,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
             if (reason.startsWith("conflicting")) {
                 return "raftkms audit conflicts -c FILE names the node that asked; look for a second node with the key";
             }
-            return "the log of member " + seen.member() + " has each refusal";
+            return "the log of " + seen.holder() + " has each refusal";
         }
 
         private Optional<NotReady> notAsked(String chain) {
@@ -337,11 +346,14 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
             }
             String nobody = "no node of " + chain + " asks for signatures";
             if (links(chain).findAny().isEmpty()) {
-                return links.isEmpty()
-                        ? Optional.of(new NotReady(
-                                "no member has a link to a validator node",
-                                "add its [[validator]] to raftkms.toml and run raftkms reload -c FILE"))
-                        : Optional.empty();
+                return relays.stream()
+                        .filter(relay -> relay.links().stream()
+                                .anyMatch(link -> link.chainId().equals(chain)))
+                        .findFirst()
+                        .map(relay -> new NotReady(
+                                nobody + ": " + silence(relay),
+                                "start it there, or open the members' peer ports to it"))
+                        .or(() -> links.isEmpty() ? Optional.of(NO_LINK) : Optional.empty());
             }
             boolean hangs = links(chain)
                     .map(seen -> seen.link().lastError())
@@ -360,6 +372,11 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                     .map(text -> " (" + text + ")")
                     .orElse("");
             return Optional.of(new NotReady(nobody + error, "start the node, or check its priv_validator_laddr"));
+        }
+
+        private static String silence(Relay relay) {
+            return "relay " + relay.name() + " at " + relay.address() + " has not been heard for "
+                    + TimeUnit.MILLISECONDS.toSeconds(relay.heardMs()) + " s";
         }
 
         /** The node takes connections, so it runs. It serves one signer at a time. */
@@ -450,6 +467,13 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                                 + key.chainId() + ": it lacks the enrolled key, or the key does not work; raftkms"
                                 + " doctor -c FILE there says more"));
             }
+            for (Relay relay : relays) {
+                if (relay.reachable()) {
+                    relay.warnings().forEach(warning -> warnings.add("relay " + relay.name() + ": " + warning));
+                } else {
+                    warnings.add(silence(relay));
+                }
+            }
             links.stream()
                     .filter(seen ->
                             seen.signedWithin(QUIET_MS) && seen.link().answers().late() >= LOST)
@@ -460,7 +484,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
             links.stream()
                     .filter(MemberLink::refuses)
                     .filter(seen -> isSigned(seen.link().chainId()))
-                    .forEach(seen -> warnings.add("member " + seen.member() + " refuses the votes of node "
+                    .forEach(seen -> warnings.add(seen.holder() + " refuses the votes of node "
                             + seen.link().validator() + ", while another node's are signed: "
                             + seen.link().answers().reason()));
             return List.copyOf(warnings);

@@ -67,7 +67,6 @@ public final class SignerMetrics implements LinkEvents {
     private final Map<Series, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<MetricFamily, Consumer<Readings>> changing = new ConcurrentHashMap<>();
     private final PrometheusRegistry exposed = new PrometheusRegistry();
-    private final PrometheusTextFormatWriter writer = PrometheusTextFormatWriter.create();
     private final Histogram signatures = histogram(MetricFamily.SIGNATURE_SECONDS, WHOLE);
     private final Histogram parts = histogram(MetricFamily.PHASE_SECONDS, PARTS);
     private final Map<Phase, DistributionDataPoint> phases = new EnumMap<>(Phase.class);
@@ -193,7 +192,13 @@ public final class SignerMetrics implements LinkEvents {
         }
     }
 
-    private static String kind(PrivvalRequest request) {
+    /** The upper bounds, in seconds, of a histogram of whole signatures. */
+    public static double[] signatureBuckets() {
+        return WHOLE.clone();
+    }
+
+    /** The value of the label {@code kind}. */
+    public static String kind(PrivvalRequest request) {
         if (request instanceof PrivvalRequest.SignVote vote) {
             return vote.vote().messageType() == 1 ? "prevote" : "precommit";
         }
@@ -205,7 +210,8 @@ public final class SignerMetrics implements LinkEvents {
                 : request instanceof PrivvalRequest.Ping ? "ping" : "raw";
     }
 
-    private static String word(Enum<?> value) {
+    /** A constant as the value of a label. */
+    public static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }
 
@@ -273,9 +279,14 @@ public final class SignerMetrics implements LinkEvents {
     }
 
     public String text() {
+        return text(exposed);
+    }
+
+    /** The present values in the text format of Prometheus. */
+    public static String text(PrometheusRegistry registry) {
         ByteArrayOutputStream text = new ByteArrayOutputStream();
         try {
-            writer.write(text, exposed.scrape(), EscapingScheme.DEFAULT);
+            PrometheusTextFormatWriter.create().write(text, registry.scrape(), EscapingScheme.DEFAULT);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

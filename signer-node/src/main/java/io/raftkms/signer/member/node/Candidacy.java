@@ -103,6 +103,10 @@ final class Candidacy {
         return against.contains(reason);
     }
 
+    synchronized boolean hasNoReason() {
+        return against.isEmpty();
+    }
+
     /** Why this member leads although something speaks against it; empty if it does not. */
     Optional<String> leadsDespite() {
         return Optional.ofNullable(whyLeader);

@@ -22,8 +22,10 @@ final class CertificateWatch {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
     private static final Duration CHECK_INTERVAL = Duration.ofMinutes(10);
 
+    static final long FIRST_WARNING_DAYS = 30;
+
     /** Days before the expiry, each with a warning of its own; 0 is the expiry itself. */
-    private static final List<Long> LIMITS = List.of(0L, 1L, 7L, 30L);
+    private static final List<Long> LIMITS = List.of(0L, 1L, 7L, FIRST_WARNING_DAYS);
 
     private static final long NO_LIMIT = Long.MAX_VALUE;
 

@@ -1,12 +1,10 @@
 package io.raftkms.signer.member.node;
 
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.ValidatorSettings;
-import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.signer.common.key.IdentityKeyFile;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.common.key.KeyRing;
@@ -39,18 +37,9 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
         List<LinkSettings> settings = new ArrayList<>();
         Map<LinkId, ConsensusPublicKey> publicKeys = new LinkedHashMap<>();
         for (ValidatorSettings validator : configuration.validators()) {
-            Optional<IdentityKey> identity = Optional.empty();
-            if (validator.address() instanceof ValidatorAddress.Tcp) {
-                try (SecretSeed seed = identities.read(validator.secretKey())) {
-                    identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
-                }
-            }
-            LinkSettings link = new LinkSettings(
-                    validator.address().toString(),
-                    validator.address(),
-                    validator.chainId(),
-                    validator.maxHeight(),
-                    identity,
+            LinkSettings link = LinkSettings.of(
+                    validator,
+                    identities,
                     configuration.links(),
                     configuration
                             .chain(validator.chainId())

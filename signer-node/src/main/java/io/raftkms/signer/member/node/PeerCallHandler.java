@@ -3,11 +3,14 @@ package io.raftkms.signer.member.node;
 import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AnswersView;
 import io.raftkms.signer.member.admin.ClusterView;
 import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
 import io.raftkms.signer.member.signing.LeaderSigning;
+import io.raftkms.signer.member.signing.RelayedRequests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -18,11 +21,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers calls of the other members. The peer port opens before the services behind it exist, so early calls wait for
+ * Answers calls of the other members and of relays. The peer port opens before the services behind it exist, so early calls wait for
  * them.
  */
 final class PeerCallHandler implements PeerHandler {
-    private record Served(LeaderSigning signing, ClusterView view, AnswersView answers) {}
+    /** What answers the calls. */
+    record Served(
+            LeaderSigning signing, ClusterView view, AnswersView answers, RelayedRequests relayed, RelayCalls relays) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerCallHandler.class);
     /** A refused member tries again several times a second, so each refusal is logged only once in this time. */
@@ -35,8 +40,8 @@ final class PeerCallHandler implements PeerHandler {
     private final CompletableFuture<Served> served = new CompletableFuture<>();
     private final List<PeerQuery> questions = new CopyOnWriteArrayList<>();
 
-    void serve(LeaderSigning signing, ClusterView view, AnswersView answers) {
-        served.complete(new Served(signing, view, answers));
+    void serve(Served services) {
+        served.complete(services);
     }
 
     /** From now on, also answers this question. Before that, the caller gets facts, as from an older program. */
@@ -59,6 +64,19 @@ final class PeerCallHandler implements PeerHandler {
         return served.thenApply(there -> AnswersView.isAskedBy(request)
                 ? there.answers().forPeers(request)
                 : there.view().factsForPeers());
+    }
+
+    /** Passes a cancellation on, which {@code thenCompose} would not. */
+    @Override
+    public CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        return served.isDone()
+                ? served.join().relayed().sign(relay.identity(), request, deadline)
+                : served.thenCompose(there -> there.relayed().sign(relay.identity(), request, deadline));
+    }
+
+    @Override
+    public CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        return served.thenApply(there -> AdminJson.bytes(there.relays().answer(relay, request)));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -66,6 +67,12 @@ final class ShownKeys {
             }
         });
         return links;
+    }
+
+    /** The keys that relays may show. */
+    List<KeyId> keys() {
+        Collection<KeyId> own = offers.get().own();
+        return own.stream().filter(key -> isShown(key, own)).toList();
     }
 
     private boolean isShown(KeyId key, Collection<KeyId> own) {

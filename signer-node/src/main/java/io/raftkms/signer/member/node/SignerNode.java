@@ -17,13 +17,11 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.PemFiles;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.OwnProgram;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.ProcessSettings.LogSettings;
 import io.raftkms.signer.common.config.ProcessSettings.TlsSettings;
-import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.export.SignedBundle;
 import io.raftkms.signer.common.export.SignedBundle.Bundle;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
@@ -53,6 +51,7 @@ import io.raftkms.signer.member.admin.LedgerCommands;
 import io.raftkms.signer.member.admin.MemberRoutes;
 import io.raftkms.signer.member.admin.PageRoutes;
 import io.raftkms.signer.member.admin.RecoveryCommands;
+import io.raftkms.signer.member.admin.RevokedRelays;
 import io.raftkms.signer.member.admin.Successors;
 import io.raftkms.signer.member.admin.UpgradeCommands;
 import io.raftkms.signer.member.audit.AuditLog;
@@ -73,9 +72,8 @@ import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
 import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
-import io.raftkms.signer.member.signing.LinkStatus;
-import io.raftkms.signer.member.signing.LinkStatus.LastAnswers;
 import io.raftkms.signer.member.signing.Rehearsal;
+import io.raftkms.signer.member.signing.RelayedRequests;
 import io.raftkms.signer.member.signing.RequestOrigins;
 import io.raftkms.signer.member.signing.ValidatorLinks;
 import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
@@ -84,7 +82,6 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -99,7 +96,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -323,6 +319,17 @@ public final class SignerNode implements AutoCloseable {
                         this::isEnrolled,
                         chain -> isEnrolled(chain) && member.group().voters().size() > 1),
                 random));
+        // Relays ask as links do, from their own hosts.
+        ExecutorService blocking = Executors.newFixedThreadPool(ADMIN_THREADS, DaemonThreads.named("admin-work"));
+        open.push(blocking::shutdownNow);
+        RevokedRelays revoked = new RevokedRelays(member, data, blocking);
+        peers.serve(revoked);
+        PeriodicCheck.start(checks, RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
+        RelayedRequests relayed = new RelayedRequests(
+                signatures, revoked::whyBarred, key -> keys.find(key).isPresent(), events, System::nanoTime);
+        RelayCalls relays = new RelayCalls(
+                member, leaderless, revoked::whyBarred, shown::keys, candidacy::hasNoReason, clock, System::nanoTime);
+
         LeaderPlacement placement =
                 new LeaderPlacement(member, links::status, origins, successors, transfer, checks, System::nanoTime);
         CommitWatch commits = new CommitWatch(member, keys::chains, metrics, System::nanoTime);
@@ -335,7 +342,7 @@ public final class SignerNode implements AutoCloseable {
         // What this member tells the others and its operator.
         Supplier<MemberFacts> facts = () -> new MemberFacts(
                 version,
-                reported(links.status()),
+                MemberFacts.Link.of(links.status(), clock.instant()),
                 keys.facts(),
                 disk.facts(),
                 new MemberFacts.Place(
@@ -356,10 +363,12 @@ public final class SignerNode implements AutoCloseable {
                                 suspects.warnings().stream(),
                                 proposals.warnings().stream(),
                                 share.warnings().stream(),
+                                revoked.warning().stream(),
                                 record.flatMap(SignedHeightsFile::warning).stream())
                         .flatMap(all -> all)
                         .toList(),
-                null);
+                null,
+                relays.relays());
         ClusterView view = new ClusterView(
                 member,
                 settings.clusterId(),
@@ -370,7 +379,7 @@ public final class SignerNode implements AutoCloseable {
                 joiner,
                 key -> FirstMarks.of(configuration.home()).command(key));
         AnswersView answers = new AnswersView(member, recent);
-        peers.serve(signing, view, answers);
+        peers.serve(new PeerCallHandler.Served(signing, view, answers, relayed, relays));
         new ReadinessLog(view::notReady).start(checks);
 
         MemberGauges gauges = new MemberGauges(metrics);
@@ -391,8 +400,6 @@ public final class SignerNode implements AutoCloseable {
 
         // Reports over HTTP, and commands over the socket.
         reload = new NodeReload(configuration, secrets, openKeys, keys, links, certificates, logLevel, ticks);
-        ExecutorService blocking = Executors.newFixedThreadPool(ADMIN_THREADS, DaemonThreads.named("admin-work"));
-        open.push(blocking::shutdownNow);
         LedgerCommands commands = new LedgerCommands(
                 member,
                 view,
@@ -424,6 +431,7 @@ public final class SignerNode implements AutoCloseable {
                                 clock),
                         new GuessCommands(member, commands, run, signedGuesses::provesUnsigned),
                         new GroupCommands(member, view),
+                        revoked,
                         new UpgradeCommands(member, commands, KnownVersions.newest()),
                         new LeadershipCommands(member, view, drain),
                         new PageRoutes(member, answers),
@@ -468,42 +476,6 @@ public final class SignerNode implements AutoCloseable {
                         .anyMatch(key -> !key.sealed() && key.key().chainId().equals(chain));
     }
 
-    private static List<MemberFacts.Link> reported(List<LinkStatus> links) {
-        Instant now = Instant.now();
-        ToLongFunction<Instant> millisSince =
-                at -> Math.max(0, Duration.between(at, now).toMillis());
-        return links.stream()
-                .map(link -> new MemberFacts.Link(
-                        link.id().chainId(),
-                        link.id().validator(),
-                        link.state().text(),
-                        Math.max(0, Duration.between(link.since(), now).toSeconds()),
-                        link.requests(),
-                        link.lastAsked().map(HeightRoundStep::toString).orElse(null),
-                        link.lastError().orElse(null),
-                        link.roundTrip().map(away -> away.toNanos() / 1e6).orElse(null),
-                        new MemberFacts.Answers(
-                                link.answers()
-                                        .signed()
-                                        .map(millisSince::applyAsLong)
-                                        .orElse(null),
-                                link.answers().late(),
-                                link.answers().failures(),
-                                link.answers()
-                                        .last()
-                                        .map(one -> millisSince.applyAsLong(one.at()))
-                                        .orElse(null),
-                                link.answers()
-                                        .last()
-                                        .map(LastAnswers.Failure::refused)
-                                        .orElse(false),
-                                link.answers()
-                                        .last()
-                                        .map(LastAnswers.Failure::reason)
-                                        .orElse(null))))
-                .toList();
-    }
-
     /** Reads the files anew every time, since certificates are renewed while the member runs. */
     private static byte[] signed(Bundle bundle, TlsSettings tls, SecureRandom random) throws GeneralSecurityException {
         try {
@@ -518,31 +490,13 @@ public final class SignerNode implements AutoCloseable {
     static void listen(AdminServer admin, Configuration configuration) {
         admin.listenSocket(configuration.admin().socket());
         String host = configuration.http().listen().host();
-        int port = listenHttp(
-                admin, configuration.http().listen(), configuration.http().isChosen());
+        int port = admin.listenHttp(
+                configuration.http().listen(), configuration.http().isChosen(), "listen in [http]");
         LOG.info(
                 "page: http://{}:{}/, command socket: {}",
                 host,
                 port,
                 configuration.admin().socket());
-    }
-
-    /** A taken port ends the start only if somebody chose it: without the page, a member signs as well. */
-    static int listenHttp(AdminServer admin, SocketAddressText listen, boolean chosen) {
-        try {
-            return admin.listenHttp(listen.host(), listen.port());
-        } catch (CommandException failed) {
-            if (chosen || failed.failures().get(0).code() != MessageCode.PORT_IN_USE) {
-                throw failed;
-            }
-            int free = admin.listenHttp(listen.host(), 0);
-            LOG.warn(
-                    "HTTP port {} is taken, so the page and the metrics of this member are on port {} until its next"
-                            + " start; set listen in [http] to choose one",
-                    listen,
-                    free);
-            return free;
-        }
     }
 
     public ClusterMember member() {

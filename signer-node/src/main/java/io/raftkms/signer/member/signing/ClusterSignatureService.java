@@ -1,29 +1,20 @@
 package io.raftkms.signer.member.signing;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.privval.PrivvalRequest;
-import io.raftkms.protocol.signbytes.CanonicalMessage;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
 import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
-import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
-import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Unanswered;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -64,8 +55,7 @@ public final class ClusterSignatureService implements SignatureService {
     private final Set<HeldRequest> held = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
     private final AtomicBoolean patientCheckScheduled = new AtomicBoolean();
-    /** Has at most one entry for each key of this member. */
-    private final Map<ConsensusPublicKey, SignatureVerifier> verifiers = new ConcurrentHashMap<>();
+    private final ReceivedSignatures received = new ReceivedSignatures();
 
     /**
      * How long a request is held while there is no answer.
@@ -251,62 +241,13 @@ public final class ClusterSignatureService implements SignatureService {
             if (request instanceof RawBytesRequest
                     && result instanceof Unanswered notNow
                     && notNow.reason().endsWith(ForwardCodec.VOTES_ONLY)) {
-                result = new Refused("the leader, " + leader.name()
+                result = Refused.byMember("the leader, " + leader.name()
                         + ", runs an older release, which does not sign raw bytes; upgrade it");
             }
-            result = verified(request, result);
+            result = received.verified(request, result);
             times.took(Phase.FORWARD, System.nanoTime() - asked);
             return result;
         });
-    }
-
-    /**
-     * The last check of signatures that the leader made: passes one on only if a validator node will accept it for
-     * exactly this request. The leader has verified what it signed. But it cannot know what this member asked for, nor
-     * what arrived here.
-     */
-    SignatureResult verified(LeaderRequest asked, SignatureResult result) {
-        if (!(result instanceof Signed signed)) {
-            return result;
-        }
-        SignatureVerifier verifier = verifiers.computeIfAbsent(asked.key().publicKey(), SignatureVerifier::of);
-        boolean fits = asked instanceof RawBytesRequest raw
-                ? verifier.verifies(raw.signBytes(), signed.signature())
-                : fits(verifier, (SigningRequest) asked, signed);
-        if (fits) {
-            return result;
-        }
-        LOG.error(
-                "ALARM: the leader's signature for {} on chain {} does not match the request; not released",
-                asked instanceof SigningRequest signing
-                        ? signing.reservation().at()
-                        : ((RawBytesRequest) asked).request().uniqueId(),
-                asked.key().chainId());
-        return new Unanswered("the leader's signature does not fit the request");
-    }
-
-    private static boolean fits(SignatureVerifier verifier, SigningRequest asked, Signed signed) {
-        ByteString bytes = asked.reservation().signBytes();
-        CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
-        // A vote may return with the time that was reserved earlier; a proposal only with its own time.
-        if (message instanceof CanonicalVote vote) {
-            if (!GoTime.isEncodable(signed.timestamp())) {
-                return false;
-            }
-            bytes = vote.withTimestamp(signed.timestamp()).signBytes();
-        } else if (!((CanonicalProposal) message).timestamp().equals(signed.timestamp())) {
-            return false;
-        }
-        if (!verifier.verifies(bytes, signed.signature())) {
-            return false;
-        }
-        // Some keys cannot sign extensions. They sign votes for chains that have none.
-        return signed.extensionSignature().isEmpty()
-                ? asked.extensionBytes().isEmpty() || asked.extensionIsEmpty()
-                : asked.extensionBytes()
-                        .map(extension -> verifier.verifies(
-                                extension, signed.extensionSignature().get()))
-                        .orElse(false);
     }
 
     public int waiting() {

@@ -190,7 +190,9 @@ sealed interface LeaderRequest {
                 signed.extensionSignature().ifPresent(body::setExtensionSignature);
                 message.setSigned(body);
             } else if (result instanceof SignatureResult.Refused refused) {
-                message.setRefused(ForwardedReply.Refused.newBuilder().setDescription(refused.reason()));
+                message.setRefused(ForwardedReply.Refused.newBuilder()
+                        .setDescription(refused.reason())
+                        .setByMember(!refused.byLedger()));
             } else if (result instanceof SignatureResult.Unanswered unanswered) {
                 message.setNotNow(ForwardedReply.NotNow.newBuilder().setReason(unanswered.reason()));
             }
@@ -210,7 +212,9 @@ sealed interface LeaderRequest {
                                         ? Optional.of(signed.getExtensionSignature())
                                         : Optional.empty());
                     case REFUSED ->
-                        new SignatureResult.Refused(message.getRefused().getDescription());
+                        new SignatureResult.Refused(
+                                message.getRefused().getDescription(),
+                                !message.getRefused().getByMember());
                     case NOT_NOW ->
                         new SignatureResult.Unanswered(message.getNotNow().getReason());
                     case OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);

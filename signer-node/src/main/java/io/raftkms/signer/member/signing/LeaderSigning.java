@@ -164,7 +164,7 @@ public final class LeaderSigning {
         }
         Optional<String> unsignable = release.whyUnsignable(request);
         if (unsignable.isPresent()) {
-            return refused(unsignable.get());
+            return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
         }
         Optional<CompletableFuture<Optional<ReadyGuess>>> guessed =
                 guesses.answerTo(request.key(), request.reservation());
@@ -233,7 +233,7 @@ public final class LeaderSigning {
                         + member.self().name() + ", lacks raw_bytes = true in its [[chain]] table");
         CompletableFuture<SignatureResult> result;
         if (refusal.isPresent()) {
-            result = refused(refusal.get());
+            result = CompletableFuture.completedFuture(Refused.byMember(refusal.get()));
         } else if (!release.hasKey(asked.key())) {
             result = noUsableKey(asked);
         } else {

@@ -196,7 +196,9 @@ final class Link implements ConnectionOwner {
         lastAsked = DecisionLog.position(request).or(() -> lastAsked);
         lastError = Optional.empty();
         publish();
-        report.received(request, clock.instant());
+        if (watch.takesOver()) {
+            report.received(request, clock.instant());
+        }
     }
 
     @Override

@@ -1,9 +1,13 @@
 package io.raftkms.signer.member.signing;
 
+import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
+import io.raftkms.signer.common.config.ValidatorSettings;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.key.IdentityKeyFile;
+import io.raftkms.signer.common.key.KeyFaultException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,6 +32,30 @@ public record LinkSettings(
         if (address instanceof ValidatorAddress.Tcp && identity.isEmpty()) {
             throw new IllegalArgumentException("a tcp link needs an identity key: " + address);
         }
+    }
+
+    /**
+     * The link of a {@code [[validator]]} table.
+     *
+     * @throws KeyFaultException if its identity key cannot be read
+     */
+    public static LinkSettings of(
+            ValidatorSettings validator, IdentityKeyFile identities, LinkMode mode, boolean rawBytes)
+            throws KeyFaultException {
+        Optional<IdentityKey> identity = Optional.empty();
+        if (validator.address() instanceof ValidatorAddress.Tcp) {
+            try (SecretSeed seed = identities.read(validator.secretKey())) {
+                identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
+            }
+        }
+        return new LinkSettings(
+                validator.address().toString(),
+                validator.address(),
+                validator.chainId(),
+                validator.maxHeight(),
+                identity,
+                mode,
+                rawBytes);
     }
 
     public LinkId id() {

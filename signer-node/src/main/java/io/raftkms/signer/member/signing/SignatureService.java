@@ -43,8 +43,22 @@ public interface SignatureService {
         record Signed(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature)
                 implements SignatureResult {}
 
-        /** A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays. */
-        record Refused(String reason) implements SignatureResult {}
+        /**
+         * A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays.
+         *
+         * @param byLedger false if it follows from the configuration or the key of one member, so that another member
+         *     may answer differently
+         */
+        record Refused(String reason, boolean byLedger) implements SignatureResult {
+            /** A refusal by the ledger. */
+            public Refused(String reason) {
+                this(reason, true);
+            }
+
+            public static Refused byMember(String reason) {
+                return new Refused(reason, false);
+            }
+        }
 
         /**
          * There is no outcome, or none that may be reported. The leader is asked again with the same bytes, until the

@@ -186,6 +186,11 @@ public final class ValidatorLinks implements AutoCloseable {
          * {@code SignatureService.publicKey} returns.
          */
         void onChange(Runnable listener);
+
+        /** Whether a node that comes to this process may have waited for another signer before. */
+        default boolean takesOver() {
+            return true;
+        }
     }
 
     /** Finds the addresses of validator nodes' hosts. Safe for several threads. */

@@ -54,8 +54,8 @@ class ClusterViewTest {
     void memberWithoutALeaderLearnsFromTheOthersThatOneLeads() {
         member.loseLeader(3);
         member.heardLeader(Duration.ofMinutes(1));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(List.of(), "b")));
-        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(List.of(), "b")));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(FACTS.with(none -> List.of(), "b")));
+        member.answerStatus(FakeMember.C, AdminJson.bytes(FACTS.with(none -> List.of(), "b")));
 
         ClusterReport report = view().report().join();
 

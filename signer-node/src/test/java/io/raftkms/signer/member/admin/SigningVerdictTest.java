@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -246,6 +248,58 @@ class SigningVerdictTest {
     }
 
     @Test
+    void judgesByTheLinksOfARelayUntilItIsSilent() {
+        List<MemberFacts.Link> links = List.of(link("chain-1", "admitted", "123/0/precommit", signed(100)));
+        Relay relay = new Relay("node", "10.0.0.5", "1", 300, "2030-01-01T00:00:00Z", links, List.of("a warning"));
+
+        SigningVerdict heard = withRelays(relay.after(60_000), relay).verdict();
+        SigningVerdict silent = withRelays(relay.after(60_000)).verdict();
+
+        assertThat(heard.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit");
+        assertThat(heard.warnings()).containsExactly("relay node: a warning");
+        assertThat(silent.signing()).isFalse();
+        assertThat(silent.cause()).endsWith("relay node at 10.0.0.5 has not been heard for 60 s");
+    }
+
+    @Test
+    void keepsOfARelaysReportOnlyPlainTextAboutItsOwnChains() {
+        FromRelay said = new FromRelay(
+                "1\u001b[2J",
+                List.of(
+                        link("chain-1", "admitted", null, new MemberFacts.Answers(null, 0, 9, null, false, null)),
+                        link("chain-2", "admitted", null, refused(9, "no"))),
+                List.of("first\nREADY"));
+
+        FromRelay kept = FromRelay.read(AdminJson.bytes(said), List.of("chain-1"));
+
+        assertThat(kept.version()).isEqualTo("1?[2J");
+        assertThat(kept.warnings()).containsExactly("first?READY");
+        assertThat(kept.links())
+                .singleElement()
+                .satisfies(link -> assertThat(link.answers().failures()).isZero());
+    }
+
+    /** Each member has heard the relay at another time. */
+    private static ClusterReport withRelays(Relay... heard) {
+        List<ClusterReport.Member> members = Stream.of(heard)
+                .map(relay -> new MemberFacts(
+                        "1",
+                        List.of(),
+                        List.of(new MemberFacts.Key("chain-1", "aa", true)),
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        null,
+                        "a",
+                        List.of(relay)))
+                .map(facts -> new ClusterReport.Member("a", "0a", "a:26670", "leader", true, null, null, facts))
+                .toList();
+        return report(true, null, null, "a", members, List.of(key("chain-1", SIGNED)));
+    }
+
+    @Test
     void isInTheJsonWhichCommandsReadAsBefore() {
         ClusterReport report = ready(List.of(link("chain-1", "admitted")), List.of(key("chain-1", SIGNED)));
 
@@ -285,7 +339,7 @@ class SigningVerdictTest {
      */
     private static ClusterReport.Member member(String name, String follows, MemberFacts.Link link) {
         MemberFacts facts = new MemberFacts("1", List.of(), List.of(new MemberFacts.Key(link.chainId(), "aa", true)))
-                .with(List.of(link), follows);
+                .with(none -> List.of(link), follows);
         return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
+import io.raftkms.signer.relay.RelayMetrics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -46,13 +47,26 @@ final class MetricsPage {
         }
         page.append("""
 
+                ## Of a relay
+
+                A [relay](relay.md) serves these. Its job needs a name that begins with `relay`.
+
+                | metric | type | labels | meaning |
+                |---|---|---|---|
+                """);
+        for (RelayMetrics.Family family : RelayMetrics.Family.values()) {
+            String type = family.type().text();
+            row(page, quoted(List.of(family.metricName())), type, quoted(family.labels()), family.help());
+        }
+        page.append("""
+
                 ## Labels
 
                 | label | values |
                 |---|---|
                 | `chain` | chain id |
                 | `member` | name of a member |
-                | `validator` | address of a validator node, as in `raftkms.toml` |
+                | `validator` | address of a validator node, as in `raftkms.toml`; on a member also `relay:NAME` |
                 | `address` | address of a consensus key, in hexadecimal |
                 | `kind` | `proposal`, `prevote`, `precommit`, `public_key`, `ping`, `raw` |
                 | `runtime` | `native`, `jvm` |

@@ -84,8 +84,8 @@ class ClockAtStartTest {
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             SocketAddressText taken = new SocketAddressText("127.0.0.1", other.getLocalPort());
             try (AdminServer admin = AdminServer.notYet(vertx, why)) {
-                assertThat(SignerNode.listenHttp(admin, taken, false)).isNotEqualTo(taken.port());
-                assertThatThrownBy(() -> SignerNode.listenHttp(admin, taken, true))
+                assertThat(admin.listenHttp(taken, false, "listen")).isNotEqualTo(taken.port());
+                assertThatThrownBy(() -> admin.listenHttp(taken, true, "listen"))
                         .hasMessageContaining(MessageCode.PORT_IN_USE.code());
             }
         } finally {

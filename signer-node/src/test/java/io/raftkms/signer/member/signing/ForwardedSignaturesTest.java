@@ -93,11 +93,12 @@ class ForwardedSignaturesTest {
     }
 
     private void assertPasses(PrivvalRequest.Sign asked, SignatureResult reply) {
-        assertThat(member.service.verified(member.signing(asked), reply)).isSameAs(reply);
+        assertThat(new ReceivedSignatures().verified(member.signing(asked), reply))
+                .isSameAs(reply);
     }
 
     private void assertStays(PrivvalRequest.Sign asked, SignatureResult reply) {
-        assertThat(member.service.verified(member.signing(asked), reply))
+        assertThat(new ReceivedSignatures().verified(member.signing(asked), reply))
                 .isInstanceOf(SignatureResult.Unanswered.class);
     }
 

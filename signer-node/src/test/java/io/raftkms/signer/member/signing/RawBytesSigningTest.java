@@ -152,7 +152,7 @@ class RawBytesSigningTest {
                 .join();
 
         assertThat(reply)
-                .isEqualTo(new SignatureResult.Refused(
+                .isEqualTo(SignatureResult.Refused.byMember(
                         "the request compactBlock has " + signBytes().size()
                                 + " bytes to sign, and the key is in a YubiHSM 2, which signs at most 50"));
         assertThat(member.key.asked).isEmpty();

@@ -17,10 +17,13 @@
  *     commits: string[] | null, warnings: string[] | null}} Facts
  * @typedef {{name: string, address: string, role: string, reachable: boolean, last_heard_ms: number | null,
  *     behind: number | null, facts: Facts | null}} Member
+ * @typedef {{name: string, address: string, version: string | null, heard_ms: number, reachable: boolean,
+ *     links: Link[]}} Relay
  * @typedef {{signing: boolean, headline: string, cause: string | null, next: string | null,
  *     warnings: string[]}} Verdict
  * @typedef {{ready: boolean, sentence: string, verdict: Verdict, cluster_id: string, self: string,
- *     leader: string | null, term: number, members: Member[], keys: EnrolledKey[], unused_keys: UnusedKey[]}} Status
+ *     leader: string | null, term: number, members: Member[], relays: Relay[], keys: EnrolledKey[],
+ *     unused_keys: UnusedKey[]}} Status
  *
  * @typedef {{chain_id: string, signed: number, late: number, unanswered: number, refused: number}} ChainCounts
  * @typedef {{name: string, chains: ChainCounts[] | null, requests: number[], slowest_ms: number[]}} LiveMember

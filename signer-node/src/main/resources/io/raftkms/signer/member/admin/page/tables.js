@@ -12,9 +12,8 @@ const answered = /** @type {Map<string, number>} */ (new Map());
 /** @param {import('./reports.js').Status} status */
 export function showMembers(status) {
   const newest = Math.max(0, ...status.members.map(member => member.facts?.place?.applied_index ?? 0));
-  fillTable(
-    '#members',
-    status.members.map(member => [
+  fillTable('#members', [
+    ...status.members.map(member => [
       member.name,
       role(member),
       member.address,
@@ -22,7 +21,23 @@ export function showMembers(status) {
       contact(member, status.self),
       member.facts?.version ?? NONE,
     ]),
-  );
+    ...status.relays.map(relay => [
+      `relay:${relay.name}`,
+      relayRole(relay),
+      relay.address,
+      NONE,
+      `${duration(relay.heard_ms)} ago`,
+      relay.version ?? NONE,
+    ]),
+  ]);
+}
+
+/**
+ * @param {import('./reports.js').Relay} relay
+ * @returns {import('./dom.js').Cell}
+ */
+function relayRole(relay) {
+  return relay.reachable ? { text: 'relay', shade: 'idle' } : { text: 'no answer', shade: 'bad' };
 }
 
 /**
@@ -130,11 +145,15 @@ function keyState(key) {
 
 /** @param {import('./reports.js').Status} status */
 export function showLinks(status) {
+  const holders = [
+    ...status.members.map(member => ({ name: member.name, links: member.facts?.links ?? [] })),
+    ...status.relays.filter(relay => relay.reachable).map(relay => ({ name: `relay:${relay.name}`, links: relay.links })),
+  ];
   fillTable(
     '#links',
-    status.members.flatMap(member =>
-      (member.facts?.links ?? []).map(link => [
-        member.name,
+    holders.flatMap(holder =>
+      holder.links.map(link => [
+        holder.name,
         link.validator,
         link.chain_id,
         linkState(link),

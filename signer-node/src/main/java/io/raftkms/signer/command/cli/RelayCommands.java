@@ -1,0 +1,364 @@
+package io.raftkms.signer.command.cli;
+
+import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.command.cli.Program.RaftkmsCommand;
+import io.raftkms.signer.command.cli.Program.VersionCommand;
+import io.raftkms.signer.command.home.AuthorityDirectory;
+import io.raftkms.signer.command.home.HomeLayout;
+import io.raftkms.signer.command.home.RelayHome;
+import io.raftkms.signer.command.home.RelayHome.Node;
+import io.raftkms.signer.command.home.RelayHome.RelayPlan;
+import io.raftkms.signer.common.OwnProgram;
+import io.raftkms.signer.common.config.ConfigurationFile;
+import io.raftkms.signer.common.config.ConfigurationReading;
+import io.raftkms.signer.common.config.RelayConfiguration;
+import io.raftkms.signer.common.config.SocketAddressText;
+import io.raftkms.signer.common.key.KeyFaultException;
+import io.raftkms.signer.common.message.CommandException;
+import io.raftkms.signer.common.message.CommandException.Failure;
+import io.raftkms.signer.common.message.ExitCode;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
+import io.raftkms.signer.member.admin.RevokedRelays.RevokeReport;
+import io.raftkms.signer.member.admin.RevokedRelays.RevokeRequest;
+import io.raftkms.signer.relay.RelayProcess;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+import sun.misc.Signal;
+
+/** The commands of relays: {@code relay} runs one, and {@code cluster relay …} makes, renews and revokes them. */
+final class RelayCommands {
+    private static final int PEER_PORT = 26671;
+    private static final int MAX_DAYS = 36_500;
+
+    private RelayCommands() {}
+
+    /** {@code raftkms relay}. */
+    @Command(
+            name = "relay",
+            description = {
+                "Run a relay on the host of a validator node, until it is told to stop (SIGTERM, SIGINT).",
+                "It has no consensus key. It is the node's signer, and gets each signature from whichever member can"
+                        + " give it. `raftkms cluster relay add` makes its home."
+            },
+            exitCodeList = {
+                "0:shut down normally",
+                "2:wrong options or arguments",
+                "10-19:fix the configuration, files or environment first",
+                "30-39:stopped by itself; restart it"
+            })
+    static final class RelayCommand extends BaseCommand {
+        private static final Logger LOG = LoggerFactory.getLogger(RelayCommand.class);
+
+        @ParentCommand
+        private RaftkmsCommand root;
+
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                defaultValue = RelayConfiguration.FILE_NAME,
+                description = "The relay's configuration. Default: ${DEFAULT-VALUE} in the current directory.")
+        private Path given;
+
+        RelayCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws MemberFaultException, KeyFaultException, InterruptedException {
+            ConfigurationReading.OfRelay read = read();
+            RelayConfiguration configuration = read.configuration();
+            LogSetup.apply(configuration.log(), root.verbose());
+            read.notices().forEach(notice -> LOG.info(ConfigurationOption.text(configuration.file(), notice)));
+            LOG.info(
+                    "raftkms {} ({}) is starting with {}",
+                    VersionCommand.number(),
+                    OwnProgram.runtime(),
+                    configuration.file());
+            Thread.setDefaultUncaughtExceptionHandler(new ProcessFailStop(err())::uncaught);
+            // A closed terminal, or a reload that was meant for a member, must not take the node's signer away.
+            Signal.handle(new Signal("HUP"), signal -> LOG.info("a relay does not reload; restart it instead"));
+            RelayProcess relay = RelayProcess.start(
+                    configuration, VersionCommand.number(), environment.clock(), environment.random());
+            return StartCommand.runUntilStopped(relay::close);
+        }
+
+        private ConfigurationReading.OfRelay read() {
+            Path named = environment.path(given);
+            Path file = Files.isDirectory(named) ? named.resolve(RelayConfiguration.FILE_NAME) : named;
+            if (Files.notExists(file)) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_MISSING,
+                        file + " does not exist",
+                        "name the relay's file with -c FILE; `raftkms cluster relay add` makes the home of a relay");
+            }
+            ConfigurationReading reading = ConfigurationFile.readRelay(file);
+            if (reading instanceof ConfigurationReading.Invalid invalid) {
+                throw new CommandException(Failure.of(file, invalid.problems()));
+            }
+            return (ConfigurationReading.OfRelay) reading;
+        }
+    }
+
+    /** {@code raftkms cluster relay …}. */
+    @Command(
+            name = "relay",
+            description = "Make, renew and revoke relays, which run on the hosts of validator nodes.",
+            synopsisSubcommandLabel = "COMMAND",
+            subcommands = {RelayAddCommand.class, RelayRenewCommand.class, RelayRevokeCommand.class})
+    static final class ClusterRelayCommand extends CommandGroup {}
+
+    /** What the commands have in common that issue a relay's certificate. */
+    abstract static class IssuingCommand extends BaseCommand {
+        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Directory with ca.pem and ca.key.")
+        protected Path ca;
+
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "DIR",
+                description = "Output directory; must be new or empty.")
+        protected Path out;
+
+        @Option(
+                names = "--days",
+                paramLabel = "DAYS",
+                defaultValue = "730",
+                description = "Validity: ${DEFAULT-VALUE} days, at most that of the CA.")
+        private int days;
+
+        @Mixin
+        protected ResultOption result;
+
+        /** What {@code --json} prints. */
+        record Result(String name, String directory, List<String> chains) {}
+
+        IssuingCommand(Environment environment) {
+            super(environment);
+        }
+
+        final Duration validity() {
+            require(days >= 1 && days <= MAX_DAYS, "--days is 1 to " + MAX_DAYS);
+            return Duration.ofDays(days);
+        }
+    }
+
+    /** {@code raftkms cluster relay add}. */
+    @Command(
+            name = "add",
+            description = {
+                "Make the home of a relay. Run it on the machine with the CA key; the members need no change.",
+                "The relay's certificate lets it ask for signatures on its chains, and for nothing else."
+            },
+            exitCodeList = {
+                "0:the home is complete",
+                "2:wrong options or arguments",
+                "11:the directory is not empty or cannot be written",
+                "13:the CA directory cannot be used"
+            })
+    static final class RelayAddCommand extends IssuingCommand {
+        @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+        private String name;
+
+        @Option(
+                names = "--member",
+                required = true,
+                paramLabel = "HOST[:PEER]",
+                description = "A member and its peer port, 26671 unless given. Repeat it for each member.")
+        private List<String> members;
+
+        @Option(
+                names = "--chain-id",
+                required = true,
+                paramLabel = "ID",
+                description =
+                        "The chain of the nodes. For several chains, give one for each --validator, in their order.")
+        private List<String> chains;
+
+        @Option(
+                names = "--validator",
+                required = true,
+                paramLabel = "ADDRESS",
+                description =
+                        "A node's priv_validator_laddr, such as tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
+        private List<String> validators;
+
+        RelayAddCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            String relay = nameOf(this, name);
+            chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
+            NewClusterCommand.requireValidators(this, validators);
+            require(
+                    chains.size() == 1 || chains.size() == validators.size(),
+                    "give one --chain-id, or one for each --validator");
+            List<Node> nodes = IntStream.range(0, validators.size())
+                    .mapToObj(i -> new Node(chains.get(chains.size() == 1 ? 0 : i), validators.get(i)))
+                    .toList();
+            RelayPlan plan = new RelayPlan(
+                    relay, members.stream().map(this::peerPort).distinct().toList(), nodes, validity());
+            Path home = environment.path(out);
+            try {
+                RelayHome.write(CertificateCommand.openAuthority(environment, ca), plan, environment.random(), home);
+            } catch (IOException e) {
+                throw Text.notWritten(home, e);
+            }
+            result.print(new Result(relay, home.toString(), plan.chains()), text -> printHome(text, plan, home));
+            return ExitCode.OK.code();
+        }
+
+        private SocketAddressText peerPort(String member) {
+            return SocketAddressText.parse(member)
+                    .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
+                    .filter(address -> address.port() > 0)
+                    .orElseThrow(() ->
+                            usage("--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
+        }
+    }
+
+    /** Prints what to do with the new home of a relay. */
+    static void printHome(PrintWriter out, RelayPlan plan, Path home) {
+        out.println("Relay " + plan.name() + " for the host of the validator node: it dials "
+                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", "))
+                + ", which must be open to that host");
+        out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
+        out.println("  start   there: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
+                + RelayConfiguration.FILE_NAME);
+        out.println("          docs/relay.md has the steps for a service");
+    }
+
+    /** {@code raftkms cluster relay renew}. */
+    @Command(
+            name = "renew",
+            description = {
+                "Issue a new key and certificate for a relay. Run it on the machine with the CA key.",
+                "The old certificate stays valid until it expires. If it was stolen, revoke the relay instead."
+            },
+            exitCodeList = {
+                "0:the files are written",
+                "2:wrong options or arguments",
+                "11:the directory is not empty or cannot be written",
+                "13:the CA directory cannot be used"
+            })
+    static final class RelayRenewCommand extends IssuingCommand {
+        @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
+        private String name;
+
+        @Option(
+                names = "--chain-id",
+                required = true,
+                paramLabel = "ID",
+                description = "A chain for which it may ask. Repeat it for each of its chains.")
+        private List<String> chains;
+
+        RelayRenewCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            String relay = nameOf(this, name);
+            chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
+            Duration validity = validity();
+            AuthorityDirectory authority = CertificateCommand.openAuthority(environment, ca);
+            Path directory = environment.path(out);
+            RelayIdentity renewed;
+            try {
+                renewed = RelayHome.renew(
+                        authority,
+                        relay,
+                        chains.stream().distinct().toList(),
+                        validity,
+                        environment.random(),
+                        directory);
+            } catch (IOException e) {
+                throw Text.notWritten(directory, e);
+            }
+            result.print(new Result(relay, directory.toString(), renewed.chains()), text -> {
+                text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
+                text.println(
+                        "Copy its files to tls/ in the relay's home, for the relay's user only, and restart the relay.");
+            });
+            return ExitCode.OK.code();
+        }
+    }
+
+    /** Takes the name also as {@code cluster status} shows it, {@code relay:NAME}. */
+    private static String nameOf(BaseCommand command, String given) {
+        String prefix = RelayIdentity.commonName("");
+        String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
+        command.require(
+                RelayIdentity.NAME.matcher(name).matches(), "NAME is 1-32 lower-case letters, digits and hyphens");
+        return name;
+    }
+
+    /** {@code raftkms cluster relay revoke}. */
+    @Command(
+            name = "revoke",
+            description = {
+                "Make all members refuse a relay for good, with every certificate of its name. Run it on any member.",
+                "Its nodes get no signatures until a relay of another name serves them."
+            },
+            exitCodeList = {
+                "0:revoked on this member, and on those that answer; the others follow when they are back",
+                "2:wrong options or arguments, or no member has heard a relay of this name",
+                "10:the configuration has errors",
+                "11:the list of revoked relays cannot be written",
+                "15:the member is not running"
+            })
+    static final class RelayRevokeCommand extends MemberCommand<RevokeReport> {
+        @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
+        private String name;
+
+        @Option(
+                names = "--unheard",
+                description = "Revoke the name although no member has heard it in the last minutes.")
+        private boolean unheard;
+
+        RelayRevokeCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected RevokeReport ask(MemberConnection connection) {
+            String relay = nameOf(this, name);
+            List<String> heard = connection.status().relays().stream()
+                    .map(Relay::name)
+                    .distinct()
+                    .toList();
+            // A mistyped name would leave the stolen certificate valid, and the operator reassured.
+            require(
+                    unheard || heard.contains(relay),
+                    "no member has heard relay " + relay + " in the last minutes"
+                            + (heard.isEmpty() ? "" : ", only " + String.join(", ", heard))
+                            + "; if the name is right, add --unheard");
+            return connection.post("/v1/relays/revoke", new RevokeRequest(relay), RevokeReport.class);
+        }
+
+        @Override
+        protected void print(RevokeReport report, PrintWriter out) {
+            out.println("relay " + report.name() + " is revoked on " + String.join(", ", report.stored()));
+            if (!report.missing().isEmpty()) {
+                out.println("not yet on " + String.join(", ", report.missing())
+                        + ": each gets it as soon as it answers, and serves the relay until then");
+            }
+        }
+    }
+}

@@ -1,0 +1,142 @@
+package io.raftkms.signer.member.node;
+
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
+import io.raftkms.signer.member.admin.RelayReports.ToRelay;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Answers the question that each relay asks once a second: who leads, who the members are, and which keys there are.
+ * Keeps what the relays say about themselves for {@code cluster status}.
+ */
+final class RelayCalls {
+    /** A relay that has ended stays in the status for this long. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(10);
+    /** Copies of one relay; with more, the one that was heard longest ago is forgotten. */
+    private static final int MOST_COPIES = 16;
+
+    private record Heard(Relay relay, long atNanos) {}
+
+    private final ClusterMember member;
+    private final Duration leaderless;
+    private final Function<String, Optional<String>> barred;
+    private final Supplier<List<KeyId>> shownKeys;
+    private final BooleanSupplier mayLead;
+    private final Clock clock;
+    private final LongSupplier nanoTime;
+    /** The one that was heard longest ago comes first. */
+    private final Map<List<Object>, Heard> heard = new LinkedHashMap<>();
+
+    /**
+     * @param barred why the relay of a name may not ask for anything; empty if it may
+     * @param shownKeys the keys of this member that validator nodes may see
+     * @param mayLead whether nothing keeps this member from leading
+     */
+    RelayCalls(
+            ClusterMember member,
+            Duration leaderless,
+            Function<String, Optional<String>> barred,
+            Supplier<List<KeyId>> shownKeys,
+            BooleanSupplier mayLead,
+            Clock clock,
+            LongSupplier nanoTime) {
+        this.member = member;
+        this.leaderless = leaderless;
+        this.barred = barred;
+        this.shownKeys = shownKeys;
+        this.mayLead = mayLead;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+    }
+
+    ToRelay answer(RelayCaller caller, byte[] report) {
+        RelayIdentity relay = caller.identity();
+        String self = member.self().name();
+        Optional<String> refusal = barred.apply(relay.name());
+        if (refusal.isPresent()) {
+            return ToRelay.refusing(self, refusal.get());
+        }
+        try {
+            remember(caller, FromRelay.read(report, relay.chains()));
+        } catch (IllegalArgumentException unreadable) {
+            return ToRelay.refusing(self, "the relay's report cannot be read");
+        }
+        GroupConfiguration group = member.group();
+        Leadership leadership = member.leadership();
+        List<LedgerReport.Key> ledger = LedgerReport.keys(member.ledger());
+        return new ToRelay(
+                self,
+                null,
+                leadership.role() == Leadership.Role.LEADER && leadership.ready(),
+                leadership.leader().isPresent() && member.sinceLeaderHeard().compareTo(leaderless) < 0,
+                mayLead.getAsBoolean(),
+                group.index(),
+                group.members().stream()
+                        .filter(one -> !one.listener())
+                        .map(one -> HostPort.of(one.host(), one.peerPort()))
+                        .sorted()
+                        .toList(),
+                shownKeys.get().stream()
+                        .filter(key -> relay.chains().contains(key.chainId()))
+                        .map(key -> ToRelay.Key.of(key, ledger))
+                        .toList());
+    }
+
+    private synchronized void remember(RelayCaller caller, FromRelay said) {
+        RelayIdentity identity = caller.identity();
+        List<String> warnings = new ArrayList<>(said.warnings());
+        Duration left = Duration.between(clock.instant(), identity.until());
+        if (left.toDays() < CertificateWatch.FIRST_WARNING_DAYS) {
+            warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
+                    + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
+                    + "; raftkms cluster relay renew makes a new one");
+        }
+        Relay relay = new Relay(
+                identity.name(),
+                caller.address(),
+                said.version(),
+                0,
+                identity.until().toString(),
+                said.links(),
+                warnings);
+        heard.remove(relay.copy());
+        heard.put(relay.copy(), new Heard(relay, nanoTime.getAsLong()));
+        List<Heard> copies = heard.values().stream()
+                .filter(one -> one.relay().name().equals(relay.name()))
+                .toList();
+        if (copies.size() > MOST_COPIES) {
+            heard.remove(copies.get(0).relay().copy());
+        }
+    }
+
+    /** The relays that were heard in the last minutes and are not revoked. */
+    synchronized List<Relay> relays() {
+        long now = nanoTime.getAsLong();
+        heard.values()
+                .removeIf(one -> now - one.atNanos() > REMEMBERED.toNanos()
+                        || barred.apply(one.relay().name()).isPresent());
+        return heard.values().stream()
+                .map(one -> one.relay().after(TimeUnit.NANOSECONDS.toMillis(now - one.atNanos())))
+                .toList();
+    }
+}

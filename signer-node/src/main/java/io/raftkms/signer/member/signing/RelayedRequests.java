@@ -1,0 +1,134 @@
+package io.raftkms.signer.member.signing;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
+import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
+import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
+import io.raftkms.signer.member.signing.LinkEvents.Outcome;
+import io.raftkms.signer.member.signing.LinkSettings.LinkId;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Unanswered;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Answers the requests that relays send to this member, as if they had come over a link of its own that is named after
+ * the relay. The relay checks its node's requests, but is not trusted: everything is checked again. The first matching
+ * row applies.
+ *
+ * <pre>
+ * request                                        answer
+ * not well-formed                                none
+ * the relay is revoked                           refused by this member
+ * its certificate does not name the chain        refused by this member
+ * this member does not have the key on the chain refused by this member; another one may have it
+ * any other                                      that of {@link ClusterSignatureService}
+ * </pre>
+ */
+public final class RelayedRequests {
+    private final SignatureService signatures;
+    private final Function<String, Optional<String>> barred;
+    private final Predicate<KeyId> hasKey;
+    private final List<LinkEvents> events;
+    private final LongSupplier nanoTime;
+
+    /**
+     * @param barred why the relay of a name may not ask for anything; empty if it may
+     * @param hasKey whether this member's configuration has a key on a chain
+     * @param events each receives what became of every request
+     * @param nanoTime the monotonic clock of the signature service
+     */
+    public RelayedRequests(
+            SignatureService signatures,
+            Function<String, Optional<String>> barred,
+            Predicate<KeyId> hasKey,
+            List<LinkEvents> events,
+            LongSupplier nanoTime) {
+        this.signatures = signatures;
+        this.barred = barred;
+        this.hasKey = hasKey;
+        this.events = List.copyOf(events);
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Answers one request; the result is the reply of the peer call.
+     *
+     * @param deadline what is left of the relay's hold time
+     */
+    public CompletableFuture<byte[]> sign(RelayIdentity relay, byte[] bytes, Duration deadline) {
+        LeaderRequest request;
+        try {
+            request = ForwardCodec.decodeRequest(bytes);
+        } catch (ForwardFormatException e) {
+            return reply(new Unanswered("the request is not valid: " + e.getMessage()));
+        }
+        Optional<String> refusal = barred.apply(relay.name()).or(() -> whyNotFor(relay, request.key()));
+        if (refusal.isPresent()) {
+            return reply(Refused.byMember(refusal.get()));
+        }
+        // The node has been waiting since the relay received the request, perhaps for another member.
+        long waited = Math.max(0, HoldLimits.HOLD.minus(deadline).toNanos());
+        long receivedNanos = nanoTime.getAsLong() - waited;
+        LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()));
+        long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        signatures
+                .sign(link.validator(), connection, request.key().publicKey(), request.request(), receivedNanos)
+                .thenAccept(result -> {
+                    Duration took = Duration.ofNanos(nanoTime.getAsLong() - receivedNanos);
+                    if (result instanceof Signed signed) {
+                        events.forEach(one -> one.signed(link, request.key(), request.request(), signed, took));
+                    }
+                    boolean awaited = reply.complete(ForwardCodec.encode(result));
+                    report(link, request.request(), result, awaited, took);
+                });
+        return reply;
+    }
+
+    private Optional<String> whyNotFor(RelayIdentity relay, KeyId key) {
+        if (!relay.chains().contains(key.chainId())) {
+            return Optional.of("the certificate of relay " + relay.name() + " does not name chain " + key.chainId());
+        }
+        return hasKey.test(key)
+                ? Optional.empty()
+                : Optional.of("the members that answer do not have this key on chain " + key.chainId());
+    }
+
+    /** @param awaited false if the relay has its answer from another member, or has ended */
+    private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
+        if (!awaited && result instanceof Unanswered) {
+            return;
+        }
+        Outcome outcome;
+        String detail;
+        if (!awaited) {
+            outcome = Outcome.DROPPED;
+            detail = "the relay no longer waits";
+        } else if (result instanceof Refused refused) {
+            outcome = Outcome.REFUSED;
+            detail = refused.reason();
+        } else if (result instanceof Unanswered unanswered) {
+            outcome = Outcome.SILENT;
+            detail = unanswered.reason();
+        } else {
+            outcome = Outcome.SIGNED;
+            detail = "";
+        }
+        events.forEach(one -> one.answered(link, request, outcome, detail, took));
+    }
+
+    private static CompletableFuture<byte[]> reply(SignatureResult result) {
+        return CompletableFuture.completedFuture(ForwardCodec.encode(result));
+    }
+}

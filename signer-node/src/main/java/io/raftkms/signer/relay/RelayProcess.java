@@ -1,0 +1,214 @@
+package io.raftkms.signer.relay;
+
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.cluster.RelayChannel;
+import io.raftkms.consensus.names.HostNames;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayTls;
+import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
+import io.raftkms.signer.common.config.RelayConfiguration;
+import io.raftkms.signer.common.config.SocketAddressText;
+import io.raftkms.signer.common.config.ValidatorSettings;
+import io.raftkms.signer.common.key.IdentityKeyFile;
+import io.raftkms.signer.common.key.KeyFaultException;
+import io.raftkms.signer.common.key.SecretFile;
+import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
+import io.raftkms.signer.common.message.CommandException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminServer;
+import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.member.signing.DecisionLog;
+import io.raftkms.signer.member.signing.LinkSettings;
+import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
+import io.raftkms.signer.member.signing.LinkStatus.LinkState;
+import io.raftkms.signer.member.signing.RelaySignatureService;
+import io.raftkms.signer.member.signing.ValidatorLinks;
+import io.raftkms.signer.member.signing.ValidatorLinks.LeaderWatch;
+import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
+import io.raftkms.signer.relay.KnownMembers.SavedMembers;
+import io.raftkms.signer.relay.RelayMetrics.Family;
+import io.vertx.core.Vertx;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A running relay. It has no state that matters: it can be killed, restarted and copied at any time.
+ *
+ * <p>Its links are those of a member, with one difference: they stay with their node while the cluster has no leader,
+ * because the node has no other signer to turn to.
+ */
+public final class RelayProcess implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
+    /** A prevote and a precommit: a whole height is lost. */
+    private static final int LOST = 2;
+
+    /** One thread, for timers and for the replies of members; no task on it may wait. */
+    private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
+
+    private final ExecutorService files = DaemonThreads.pool("relay-files", 1);
+    private final RelayMetrics metrics = new RelayMetrics();
+    private final KnownMembers members;
+    private final ValidatorLinks links;
+    private Optional<Vertx> http = Optional.empty();
+    private int httpPort;
+
+    /**
+     * Starts a relay and returns at once, also if no member answers yet.
+     *
+     * @param version of the program, for reports
+     * @throws MemberFaultException if its TLS material cannot be used
+     * @throws KeyFaultException if a key of its links, or the key of its certificate, cannot be used
+     * @throws CommandException if its certificate lacks a chain, or the HTTP port cannot be opened
+     */
+    public static RelayProcess start(RelayConfiguration configuration, String version, Clock clock, SecureRandom random)
+            throws MemberFaultException, KeyFaultException {
+        SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
+        secrets.requirePrivate(configuration.tls().key());
+        // The failed call names the cause, too, and is logged only once.
+        RelayTls tls = RelayTls.load(configuration.tls(), clock, (fault, detail) -> LOG.debug(detail));
+        List<LinkSettings> plan = new ArrayList<>();
+        for (ValidatorSettings validator : configuration.validators()) {
+            requireChain(tls.identity(), validator.chainId(), configuration);
+            // Whether raw bytes are signed on a chain is for the leader to say.
+            plan.add(LinkSettings.of(validator, new IdentityKeyFile(secrets), LinkMode.ALL, true));
+        }
+        RelayProcess relay = new RelayProcess(configuration, tls, plan, version, clock, random);
+        try {
+            relay.listen(configuration, tls.identity(), clock);
+        } catch (RuntimeException failed) {
+            relay.close();
+            throw failed;
+        }
+        return relay;
+    }
+
+    private static void requireChain(RelayIdentity identity, String chainId, RelayConfiguration configuration) {
+        if (!identity.chains().contains(chainId)) {
+            throw new CommandException(
+                    MessageCode.TLS_MISMATCH,
+                    configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
+                            + ", but a [[validator]] has chain " + chainId,
+                    "correct its chain_id, or make a certificate for all of the relay's chains: raftkms cluster relay"
+                            + " renew --chain-id ID");
+        }
+    }
+
+    private RelayProcess(
+            RelayConfiguration configuration,
+            RelayTls tls,
+            List<LinkSettings> plan,
+            String version,
+            Clock clock,
+            SecureRandom random) {
+        members = new KnownMembers(
+                configuration,
+                new SavedMembers(configuration.home().resolve("members.json"), files),
+                address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
+                timer,
+                System::nanoTime);
+        AlwaysThere watch = new AlwaysThere();
+        links = new ValidatorLinks(
+                plan,
+                new LinkCollaborators(
+                        LinkTimings.standard(HoldLimits.HOLD),
+                        new RelaySignatureService(members, timer, System::nanoTime, metrics::askedAnother),
+                        watch,
+                        List.of(new DecisionLog(), metrics),
+                        clock,
+                        HostNames.ofTheSystem()::addresses,
+                        chain -> true,
+                        chain -> false),
+                random);
+        links.start();
+        members.start(
+                () -> new FromRelay(version, MemberFacts.Link.of(links.status(), clock.instant()), members.warnings()),
+                watch::keysChanged);
+    }
+
+    private void listen(RelayConfiguration configuration, RelayIdentity identity, Clock clock) {
+        metrics.gauge(Family.READY, () -> notReady().isEmpty() ? 1 : 0);
+        metrics.gauge(Family.MEMBERS, members::answeringCount);
+        metrics.gauge(Family.LINKS, () -> links.status().size());
+        metrics.gauge(
+                Family.LINKS_ADMITTED,
+                () -> links.status().stream()
+                        .filter(link -> link.state() == LinkState.ADMITTED)
+                        .count());
+        metrics.gauge(
+                Family.CERTIFICATE_LEFT,
+                () -> Duration.between(clock.instant(), identity.until()).toSeconds());
+        http = Optional.of(AdminServer.vertx());
+        httpPort = AdminServer.ofRelay(http.get(), this::notReady, metrics::text)
+                .listenHttp(configuration.http(), configuration.isHttpChosen(), "http in [relay]");
+        LOG.info(
+                "relay {} runs; health and metrics: http://{}/readyz",
+                identity.name(),
+                new SocketAddressText(configuration.http().host(), httpPort));
+    }
+
+    /** The port of {@code /readyz} and {@code /metrics}. */
+    public int httpPort() {
+        return httpPort;
+    }
+
+    /** Why a vote that arrived now would not be signed; empty if it would be signed. */
+    private Optional<String> notReady() {
+        return members.notReady()
+                .or(() -> links.status().stream()
+                        .filter(link -> link.answers().failures() >= LOST)
+                        .map(link -> "the last votes of " + link.id() + " were not signed: "
+                                + link.answers().last().orElseThrow().reason())
+                        .findFirst());
+    }
+
+    /** Answers the outstanding requests, then ends. */
+    @Override
+    public void close() {
+        links.close();
+        members.close();
+        http.ifPresent(Vertx::close);
+        timer.shutdownNow();
+        files.shutdown();
+    }
+
+    /** Lets links dial as quickly as those of a leader, and never leave their node for lack of a leader. */
+    private static final class AlwaysThere implements LeaderWatch {
+        private volatile Runnable listener = () -> {};
+
+        @Override
+        public boolean leaderHeard() {
+            return true;
+        }
+
+        @Override
+        public boolean leading() {
+            return true;
+        }
+
+        @Override
+        public boolean takesOver() {
+            return false;
+        }
+
+        @Override
+        public void onChange(Runnable links) {
+            listener = links;
+        }
+
+        void keysChanged() {
+            listener.run();
+        }
+    }
+}

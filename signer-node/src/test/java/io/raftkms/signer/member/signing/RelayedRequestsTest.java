@@ -1,0 +1,108 @@
+package io.raftkms.signer.member.signing;
+
+import static io.raftkms.signer.member.signing.Requests.CHAIN;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
+import io.raftkms.signer.member.signing.LinkEvents.Outcome;
+import io.raftkms.signer.member.signing.LinkSettings.LinkId;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
+import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** What a member does with the request of a relay before the cluster sees it, and what it reports afterwards. */
+class RelayedRequestsTest implements SignatureService, LinkEvents {
+    private static final ConsensusPublicKey KEY = ConsensusPublicKey.ofHex("11".repeat(32));
+    private static final Signed SIGNED =
+            new Signed(ByteString.copyFromUtf8("signature"), Requests.TIME, Optional.empty());
+
+    private final CompletableFuture<SignatureResult> decision = new CompletableFuture<>();
+    private final List<String> told = new ArrayList<>();
+    private final RelayedRequests requests = new RelayedRequests(
+            this,
+            name -> Optional.of("relay stolen is revoked").filter(text -> name.equals("stolen")),
+            new KeyId(CHAIN, KEY)::equals,
+            List.of(this),
+            () -> 0);
+
+    @Test
+    void passesOnTheConnectionAndHowLongTheNodeHasWaited() throws Exception {
+        CompletableFuture<byte[]> reply = ask("node", CHAIN, KEY);
+        decision.complete(SIGNED);
+
+        assertThat(ForwardCodec.decodeResult(reply.get())).isEqualTo(SIGNED);
+        assertThat(told).containsExactly("asked by relay:node on 7, 1000 ms ago", "released", "SIGNED after 1000 ms");
+    }
+
+    @Test
+    void signatureThatTheRelayNoLongerAwaitsIsAuditedButNotCountedAsSent() {
+        ask("node", CHAIN, KEY).cancel(false);
+        decision.complete(SIGNED);
+
+        assertThat(told).endsWith("released", "DROPPED after 1000 ms");
+    }
+
+    @Test
+    void refusesWithoutAskingTheCluster() throws Exception {
+        assertRefused(ask("stolen", CHAIN, KEY), "relay stolen is revoked");
+        assertRefused(ask("node", "other-chain", KEY), "the certificate of relay node does not name chain " + CHAIN);
+        assertRefused(
+                ask("node", CHAIN, ConsensusPublicKey.ofHex("22".repeat(32))),
+                "the members that answer do not have this key on chain " + CHAIN);
+        byte[] garbage = requests.sign(relay("node", CHAIN), new byte[] {1, 2}, HoldLimits.HOLD)
+                .get();
+
+        assertThat(ForwardCodec.decodeResult(garbage)).isInstanceOf(SignatureResult.Unanswered.class);
+        assertThat(told).isEmpty();
+    }
+
+    private static void assertRefused(CompletableFuture<byte[]> reply, String reason) throws Exception {
+        assertThat(ForwardCodec.decodeResult(reply.get())).isEqualTo(Refused.byMember(reason));
+    }
+
+    private CompletableFuture<byte[]> ask(String name, String allowed, ConsensusPublicKey key) {
+        LeaderRequest request = LeaderRequest.of(key, "any text", 7, Requests.request(Requests.prevote(5)));
+        return requests.sign(relay(name, allowed), ForwardCodec.encode(request), HoldLimits.HOLD.minusSeconds(1));
+    }
+
+    private static RelayIdentity relay(String name, String chain) {
+        return new RelayIdentity(name, List.of(chain), Instant.MAX);
+    }
+
+    @Override
+    public CompletableFuture<SignatureResult> sign(
+            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
+        told.add("asked by " + validator + " on " + connection + ", " + TimeUnit.NANOSECONDS.toMillis(-receivedNanos)
+                + " ms ago");
+        return decision;
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void signed(LinkId link, KeyId key, PrivvalRequest request, Signed signature, Duration took) {
+        told.add("released");
+    }
+
+    @Override
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+        told.add(outcome + " after " + took.toMillis() + " ms");
+    }
+}
