@@ -29,12 +29,12 @@ import java.util.stream.Stream;
 
 /**
  * Plays scenes with signers that are broken on purpose, and with the sound one: the judge must catch the mutant only.
- * {@code chaos-tests/teeth} has the options. Exit code 0 only if all chosen mutants were caught; 2 for an unknown name or
+ * {@code chaos-tests/mutants} has the options. Exit code 0 only if all chosen mutants were caught; 2 for an unknown name or
  * option.
  */
 public final class Mutants {
     private static final String USAGE = "usage: [--out DIR] [--commit TEXT] [--page FILE] [VARIANT...]; variants are: ";
-    private static final String DEFAULTS = "--out chaos-tests/target/teeth --commit unknown";
+    private static final String DEFAULTS = "--out chaos-tests/target/mutants --commit unknown";
 
     private final Program program;
     private final Map<String, Ending> sound = new HashMap<>();

@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
 /** The part of docs/chaos.md that this program writes: the scenes, and a row for each mutant. */
 public final class MutantsPage {
     /** Its place on the page. */
-    static final MarkedPart PART = new MarkedPart("teeth");
+    static final MarkedPart PART = new MarkedPart("mutants");
 
     private final List<Result> results;
 
@@ -210,7 +210,7 @@ public final class MutantsPage {
         static Result read(Path directory, String variant) throws IOException {
             Path file = file(directory, variant);
             if (!Files.exists(file)) {
-                throw new IllegalStateException("no " + file + ": chaos-tests/teeth " + variant + " makes it");
+                throw new IllegalStateException("no " + file + ": chaos-tests/mutants " + variant + " makes it");
             }
             return new ObjectMapper().readValue(file.toFile(), Result.class);
         }

@@ -97,7 +97,7 @@ class MutantsPageTest {
     @Test
     void thePageInTheProjectIsOfTodaysVariants() throws IOException {
         String page = Files.readString(PAGE, StandardCharsets.UTF_8);
-        String part = page.substring(page.indexOf("<!-- teeth -->"), page.indexOf("<!-- end of teeth -->"));
+        String part = page.substring(page.indexOf("<!-- mutants -->"), page.indexOf("<!-- end of mutants -->"));
 
         assertThat(part).endsWith("\n\n" + MutantsPage.scenes());
         List<String> rows = part.lines().filter(line -> line.startsWith("| `")).toList();

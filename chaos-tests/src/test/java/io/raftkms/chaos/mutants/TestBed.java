@@ -47,7 +47,7 @@ import org.awaitility.Awaitility;
 
 /** What a scene needs: members, validator nodes of one key, and an observer that records everything. */
 final class TestBed implements AutoCloseable {
-    static final String CHAIN_ID = "teeth";
+    static final String CHAIN_ID = "mutants";
 
     /** Time limit for everything that takes seconds. */
     static final Duration LIMIT = Duration.ofSeconds(60);
@@ -247,7 +247,7 @@ final class TestBed implements AutoCloseable {
     /** Writes what helps to explain the scene into its directory. */
     void leaveTraces(String variant) {
         if (cluster != null) {
-            cluster.leaveTraces("chaos-tests/teeth " + variant);
+            cluster.leaveTraces("chaos-tests/mutants " + variant);
         }
     }
 

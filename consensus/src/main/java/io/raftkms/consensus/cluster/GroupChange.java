@@ -11,10 +11,10 @@ public sealed interface GroupChange {
      * Adds a member that is already running, with its own home directory and no data. It becomes a voter, or a listener
      * if it is configured as one.
      *
-     * @param objection checks the new member's answer to a status call; returns the reason why it must not be added, or
+     * @param whyUnfit checks the new member's answer to a status call; returns the reason why it must not be added, or
      *     empty
      */
-    record Add(MemberSettings.Member member, Function<byte[], Optional<String>> objection) implements GroupChange {
+    record Add(MemberSettings.Member member, Function<byte[], Optional<String>> whyUnfit) implements GroupChange {
         public Add(MemberSettings.Member member) {
             this(member, answer -> Optional.empty());
         }

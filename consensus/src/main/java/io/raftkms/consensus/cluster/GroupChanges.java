@@ -191,7 +191,7 @@ final class GroupChanges {
                                         + joiner.peerPort() + ": "
                                         + cause(failure).getMessage());
                     }
-                    return add.objection()
+                    return add.whyUnfit()
                             .apply(answer)
                             .map(why -> GroupChanges.<Void>failed(UNFIT, why))
                             .orElseGet(() -> CompletableFuture.completedFuture(null));

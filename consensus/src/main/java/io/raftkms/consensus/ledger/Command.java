@@ -42,7 +42,7 @@ public sealed interface Command {
     /** The first version for a key, or for one whose mark may be in {@link Doubt}. */
     private static int versionFor(KeyId key, boolean doubt) {
         int ofKey = KnownVersions.firstWith(key.publicKey().type());
-        return doubt ? Math.max(ofKey, KnownVersions.firstWithDoubt()) : ofKey;
+        return doubt ? Math.max(ofKey, KnownVersions.firstWithUnconfirmedMarks()) : ofKey;
     }
 
     /** Changes nothing. Used for warm-up, and to prove that a majority accepts writes. */
@@ -191,7 +191,7 @@ public sealed interface Command {
         @Override
         public int firstVersion() {
             int ofKeys = OnKeys.super.firstVersion();
-            return pause.copiedKey() ? Math.max(ofKeys, KnownVersions.firstWithDoubt()) : ofKeys;
+            return pause.copiedKey() ? Math.max(ofKeys, KnownVersions.firstWithUnconfirmedMarks()) : ofKeys;
         }
     }
 

@@ -47,7 +47,7 @@ import java.util.function.UnaryOperator;
  * <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
  * </table>
  *
- * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithDoubt()}.
+ * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class LedgerApply {
     private LedgerApply() {}
@@ -138,7 +138,7 @@ final class LedgerApply {
         }
         Optional<Pause> pause = command.paused() ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty();
         KeyState first = KeyState.enrolled(key, enrolment).with(pause);
-        if (version >= KnownVersions.firstWithDoubt()) {
+        if (version >= KnownVersions.firstWithUnconfirmedMarks()) {
             first = first.doubted(Doubt.Trust.in(enrolment, command.paused()));
         }
         ByteString known =
@@ -193,7 +193,7 @@ final class LedgerApply {
                             HeightRoundStep.ZERO));
         }
         LedgerState next = state.withVersion(version);
-        if (state.version() < KnownVersions.firstWithDoubt() && version >= KnownVersions.firstWithDoubt()) {
+        if (state.version() < KnownVersions.firstWithUnconfirmedMarks() && version >= KnownVersions.firstWithUnconfirmedMarks()) {
             for (KeyState key : state.keys()) {
                 // What was signed here shows that no other signer had the key: the chain has accepted it since.
                 if (key.unused()) {

@@ -50,7 +50,7 @@ public final class LedgerState {
             }
             boolean doubted = key.doubt().isPresent()
                     || key.pause().filter(Pause::copiedKey).isPresent();
-            if (doubted && version < KnownVersions.firstWithDoubt()) {
+            if (doubted && version < KnownVersions.firstWithUnconfirmedMarks()) {
                 throw new IllegalArgumentException("a ledger of version " + version + " has no marks in doubt");
             }
             if (!key.guesses().isEmpty() && version < KnownVersions.firstWithGuesses()) {

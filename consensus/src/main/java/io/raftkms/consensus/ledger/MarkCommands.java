@@ -39,14 +39,14 @@ import java.util.Optional;
  * <tr><td>unseal<td>anything else<td>refused<td>none
  * </table>
  *
- * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithDoubt()}.
+ * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
     private MarkCommands() {}
 
     static Transition apply(LedgerState state, Entry entry, long index) {
         Command command = entry.command();
-        boolean doubts = entry.version() >= KnownVersions.firstWithDoubt();
+        boolean doubts = entry.version() >= KnownVersions.firstWithUnconfirmedMarks();
         if (command instanceof Command.Raise raise) {
             return raise(state, raise, doubts);
         }

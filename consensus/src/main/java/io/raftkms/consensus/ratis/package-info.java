@@ -19,7 +19,7 @@
  * <tr><td>{@code VoteDirectoryFsync}, {@code DurableVoteRpc} (consensus.memory)<td>{@code AtomicFileOutputStream.close},
  *     with which {@code RaftStorageMetadataFileImpl} writes term and vote, renames the file without an fsync of its
  *     directory. After a power failure the older vote can be back<td>{@code close} forces the directory
- * <tr><td>{@code MemberThreads.electionRuns} *, {@code DivisionWatch}<td>if {@code LeaderElection.runImpl} ends with an
+ * <tr><td>{@code MemberThreads.isElectionRunning} *, {@code DivisionWatch}<td>if {@code LeaderElection.runImpl} ends with an
  *     exception, for example because the vote could not be written, the server stays a candidate without an election
  *     <td>the server becomes a follower again, or reports the failure to the state machine
  * <tr><td>{@code GroupLog.MissedVoters} *: {@code RaftServerImpl.getState}, {@code ServerState.updateConfiguration}

@@ -31,7 +31,7 @@ public final class KnownVersions {
     }
 
     /** The first version whose commands leave marks from outside in {@link Doubt}. */
-    public static int firstWithDoubt() {
+    public static int firstWithUnconfirmedMarks() {
         return 3;
     }
 

@@ -56,7 +56,7 @@ final class LedgerTable {
         for (int i = 0; i < first.size(); i++) {
             // OutsideMarksTest explores marks in doubt.
             int version =
-                    Math.max(KnownVersions.firstWithDoubt() - 1, first.get(i).firstVersion());
+                    Math.max(KnownVersions.firstWithUnconfirmedMarks() - 1, first.get(i).firstVersion());
             state = state.apply(new Entry(version, first.get(i)), i + 1).next();
         }
         number(state);

@@ -87,7 +87,7 @@ final class HandshakeMessages {
                 out.writeByteArray(SIGNATURE_FIELD, signature);
                 out.checkNoSpaceLeft();
             } catch (IOException e) {
-                throw new UncheckedIOException("array of the right size", e);
+                throw new UncheckedIOException("cannot encode the handshake message", e);
             }
             return body;
         }
@@ -190,7 +190,7 @@ final class HandshakeMessages {
                 out.writeRawBytes(body);
                 out.checkNoSpaceLeft();
             } catch (IOException e) {
-                throw new UncheckedIOException("array of the right size", e);
+                throw new UncheckedIOException("cannot encode the handshake message", e);
             }
             return message;
         }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Option;
             "11:a file exists or cannot be written",
             "12:a key cannot sign now",
             "15:the member is not running",
-            "22:refused, or nobody confirmed that the keys are to be sealed",
+            "22:refused, or sealing the keys was not confirmed",
             "32:no leader within 10 s, or the outcome is unknown: run it again"
         })
 final class ClusterGrowCommand extends BaseCommand {

@@ -106,7 +106,7 @@ public final class Terminal {
         private static final String CLEAR_REST = "\u001b[J";
 
         private final PrintWriter out;
-        private final Thread onSignal = new Thread(this::leave, "restore terminal");
+        private final Thread onSignal = new Thread(this::restore, "restore terminal");
         private boolean left;
 
         /** Takes over the terminal. */
@@ -153,7 +153,7 @@ public final class Terminal {
             out.flush();
         }
 
-        private synchronized void leave() {
+        private synchronized void restore() {
             if (!left) {
                 left = true;
                 out.print(LEAVE);
@@ -163,7 +163,7 @@ public final class Terminal {
 
         @Override
         public void close() {
-            leave();
+            restore();
             try {
                 Runtime.getRuntime().removeShutdownHook(onSignal);
             } catch (IllegalStateException signalled) {

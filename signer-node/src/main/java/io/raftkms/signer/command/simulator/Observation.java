@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.simulator;
 
+import io.raftkms.signer.common.Json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -102,8 +103,7 @@ public record Observation(
      * whether it verifies or not.
      */
     public static final class ObservationFile implements Observer, AutoCloseable {
-        private final ObjectMapper json = new ObjectMapper();
-        private final FileChannel channel;
+                private final FileChannel channel;
 
         public ObservationFile(Path file) throws IOException {
             channel = FileChannel.open(
@@ -124,7 +124,7 @@ public record Observation(
 
         private String line(Observation seen) {
             HexFormat hex = HexFormat.of();
-            ObjectNode node = json.createObjectNode();
+            ObjectNode node = Json.LENIENT.createObjectNode();
             node.put("event", seen.event().name().toLowerCase(Locale.ROOT));
             node.put("validator", seen.validator());
             node.put("connection", seen.connection());
@@ -156,12 +156,11 @@ public record Observation(
      */
     public record ObservationCheck(int signatures, List<String> violations) {
         public static ObservationCheck of(Path file) throws IOException {
-            ObjectMapper json = new ObjectMapper();
-            Map<String, String> signed = new LinkedHashMap<>();
+                        Map<String, String> signed = new LinkedHashMap<>();
             List<String> violations = new ArrayList<>();
             int signatures = 0;
             for (String line : Files.readAllLines(file)) {
-                JsonNode seen = json.readTree(line);
+                JsonNode seen = Json.LENIENT.readTree(line);
                 if (!seen.get("event").asText().equals("signature")) {
                     continue;
                 }

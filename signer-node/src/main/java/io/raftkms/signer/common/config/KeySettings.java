@@ -108,7 +108,7 @@ public sealed interface KeySettings {
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),
-                "made of the other keys",
+                "derived from the other settings of this table",
                 "`key` in `[[validator]]` chooses the key by this name.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",

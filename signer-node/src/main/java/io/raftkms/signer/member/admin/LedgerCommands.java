@@ -248,7 +248,7 @@ public final class LedgerCommands implements RouteGroup {
         KeyId key = key(request.chainId(), request.publicKey());
         Enrolment.Floor floor = usage(() -> floor(request.height(), request.round(), request.step()));
         // Before an upgrade is final, a mark cannot be in doubt until the chain confirms it.
-        boolean doubt = request.chainWaits() && member.ledger().version() >= KnownVersions.firstWithDoubt();
+        boolean doubt = request.chainWaits() && member.ledger().version() >= KnownVersions.firstWithUnconfirmedMarks();
         requireLeader();
         return submit(new Command.Raise(key, floor, doubt), (answer, unread) -> {
             Answer.Raised raised = (Answer.Raised) accepted(answer, MessageCode.RAISE_REFUSED);

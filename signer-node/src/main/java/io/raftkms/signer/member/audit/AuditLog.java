@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.audit;
 
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.MemberId;
@@ -51,7 +52,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private final ArrayBlockingQueue<AuditEvent> queue;
     private final AtomicLong dropped = new AtomicLong();
     private final AuditAlarms alarms = new AuditAlarms();
-    private final Thread thread = new Thread(this::run, "audit");
+    private final Thread thread = DaemonThreads.named("audit").newThread(this::run);
 
     private volatile boolean ending;
     private volatile AuditHead forced = AuditHead.NONE;
@@ -79,7 +80,6 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         this.clock = clock;
         this.known = known;
         this.queue = new ArrayBlockingQueue<>(capacity);
-        thread.setDaemon(true);
     }
 
     /** Collects events but writes nothing yet: another process may still own the directory. */

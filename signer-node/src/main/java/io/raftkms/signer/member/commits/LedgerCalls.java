@@ -51,7 +51,7 @@ final class LedgerCalls {
      */
     void pause(KeyId key) throws IOException, InterruptedException {
         // Only newer log entries can say that the mark is in doubt when the key is resumed.
-        boolean copiedKey = applied().version() >= KnownVersions.firstWithDoubt();
+        boolean copiedKey = applied().version() >= KnownVersions.firstWithUnconfirmedMarks();
         Pause pause = new Pause(OptionalLong.empty(), copiedKey);
         Answer answer = submit(new Command.Pause(new KeySelection.One(key), pause));
         if (answer instanceof Answer.Refused refused) {

@@ -60,13 +60,13 @@ class GroupRefusalCodesTest {
         commands.add(JOINER);
         GroupChange.Add asked = (GroupChange.Add) member.changes.get(0).change();
 
-        assertThat(asked.objection().apply(knows(0)))
+        assertThat(asked.whyUnfit().apply(knows(0)))
                 .get()
                 .asString()
                 .contains("version 1", "d#", "knows only up to version 0");
-        assertThat(asked.objection().apply(new byte[] {'?'})).isPresent();
-        assertThat(asked.objection().apply(knows(1))).isEmpty();
-        assertThat(asked.objection().apply(knows(2))).isEmpty();
+        assertThat(asked.whyUnfit().apply(new byte[] {'?'})).isPresent();
+        assertThat(asked.whyUnfit().apply(knows(1))).isEmpty();
+        assertThat(asked.whyUnfit().apply(knows(2))).isEmpty();
     }
 
     private static byte[] knows(int version) {

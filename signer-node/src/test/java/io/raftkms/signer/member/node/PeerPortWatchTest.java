@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
 class PeerPortWatchTest {
     private final FakeMember member = new FakeMember();
     private final ManualScheduler scheduler = new ManualScheduler();
-    private final List<Boolean> objections = new ArrayList<>();
+    private final List<Boolean> reported = new ArrayList<>();
     private long now = TimeUnit.HOURS.toNanos(1);
 
     @BeforeEach
     void watch() {
         new PeerPortWatch(
                 member,
-                objections::add,
+                reported::add,
                 new Successors(member, List::of),
                 new LeadershipTransfer(member, () -> now),
                 () -> now,
@@ -43,7 +43,7 @@ class PeerPortWatchTest {
         member.notCalledBy = Set.of(FakeMember.C);
         scheduler.tick();
 
-        assertThat(objections).endsWith(true);
+        assertThat(reported).endsWith(true);
         assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.B));
     }
 
@@ -69,6 +69,6 @@ class PeerPortWatchTest {
         member.notCalledBy = Set.of();
         scheduler.tick();
 
-        assertThat(objections).containsExactly(true, false);
+        assertThat(reported).containsExactly(true, false);
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.command.cli.BaseCommand;
 import io.raftkms.signer.command.cli.CommandGroup;
 import io.raftkms.signer.command.cli.ConfigurationOption;
 import io.raftkms.signer.command.cli.Environment;
@@ -35,14 +36,9 @@ public final class LedgerCommand extends CommandGroup {
                 "Shows a height on the Ledger and waits until somebody accepts it with the buttons.",
                 "The validator app then signs nothing below it. Stop the member first."
             })
-    static final class LedgerInitCommand implements Callable<Integer> {
+    static final class LedgerInitCommand extends BaseCommand {
         /** Somebody has to walk to the Ledger. */
         private static final Duration PATIENCE = Duration.ofMinutes(5);
-
-        private final Environment environment;
-
-        @Spec
-        private CommandSpec spec;
 
         @Mixin
         private ConfigurationOption configuration;
@@ -68,13 +64,13 @@ public final class LedgerCommand extends CommandGroup {
         record Result(long height, int round) {}
 
         LedgerInitCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
         public Integer call() throws KeyFaultException {
             if (height < 1 || round < 0) {
-                throw new ParameterException(spec.commandLine(), "a height is 1 or more, a round 0 or more");
+                throw usage("a height is 1 or more, a round 0 or more");
             }
             LedgerSettings settings = settings();
             try (LedgerDevice device = new LedgerDevice(settings, PATIENCE)) {

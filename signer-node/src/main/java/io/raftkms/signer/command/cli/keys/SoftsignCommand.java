@@ -1,5 +1,8 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.command.cli.BaseCommand;
+import io.raftkms.signer.command.cli.CommandGroup;
+import io.raftkms.signer.command.cli.Environment;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -50,17 +53,7 @@ import picocli.CommandLine.Spec;
             SoftsignCommand.DecryptCommand.class,
             SoftsignCommand.ShowCommand.class
         })
-public final class SoftsignCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    /** Fails, since a subcommand is needed. */
-    @Override
-    public void run() {
-        throw new CommandLine.ParameterException(
-                spec.commandLine(), "softsign needs one of keygen, import, export, encrypt, decrypt, show");
-    }
-
+public final class SoftsignCommand extends CommandGroup {
     /** Key files as this process may read them; asks on the terminal for passphrases that are in no file. */
     private static SoftsignKeyFile files() {
         SecretFile secrets = SecretFile.ofThisProcess();
@@ -75,7 +68,7 @@ public final class SoftsignCommand implements Runnable {
                         + " key of another type.",
                 "Use it as a consensus key, or as the connection identity (secret_key in [[validator]]), never as both."
             })
-    public static final class KeygenCommand implements Callable<Integer> {
+    public static final class KeygenCommand extends BaseCommand {
         /** The kinds of key that tmkms can make. */
         enum Use {
             CONSENSUS,
@@ -107,6 +100,10 @@ public final class SoftsignCommand implements Runnable {
         @Parameters(paramLabel = "PATH", description = "The file to create; it must not exist.")
         private Path path;
 
+        KeygenCommand(Environment environment) {
+            super(environment);
+        }
+
         @Override
         public Integer call() throws KeyFaultException {
             if (type == Use.ACCOUNT) {
@@ -128,7 +125,7 @@ public final class SoftsignCommand implements Runnable {
             name = "import",
             description =
                     "Copies the validator's key out of a priv_validator_key.json into a softsign file of mode 0600.")
-    public static final class ImportCommand implements Callable<Integer> {
+    public static final class ImportCommand extends BaseCommand {
         /** The forms that IN may have. */
         enum Form {
             JSON,
@@ -160,6 +157,10 @@ public final class SoftsignCommand implements Runnable {
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
         private Path out;
 
+        ImportCommand(Environment environment) {
+            super(environment);
+        }
+
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
@@ -185,7 +186,7 @@ public final class SoftsignCommand implements Runnable {
                 "Before the node starts with it, seal the key here with raftkms state export --final, and replace the node's"
                         + " data/priv_validator_state.json with the file from there."
             })
-    public static final class ExportCommand implements Callable<Integer> {
+    public static final class ExportCommand extends BaseCommand {
         @Mixin
         private KeyOutput output;
 
@@ -194,6 +195,10 @@ public final class SoftsignCommand implements Runnable {
 
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
         private Path out;
+
+        ExportCommand(Environment environment) {
+            super(environment);
+        }
 
         @Override
         public Integer call() throws KeyFaultException {
@@ -226,7 +231,7 @@ public final class SoftsignCommand implements Runnable {
                 "Copies a key file into an encrypted one of mode 0600, which OpenSSL reads, too.",
                 "If IN is encrypted already, OUT gets a new passphrase."
             })
-    public static final class EncryptCommand implements Callable<Integer> {
+    public static final class EncryptCommand extends BaseCommand {
         private final SecretFile secrets;
         private final Passphrases.Prompt prompt;
         private final SecureRandom random;
@@ -255,6 +260,10 @@ public final class SoftsignCommand implements Runnable {
             this.secrets = secrets;
             this.prompt = prompt;
             this.random = random;
+        }
+
+        EncryptCommand(Environment environment) {
+            super(environment);
         }
 
         @Override
@@ -305,7 +314,7 @@ public final class SoftsignCommand implements Runnable {
     @Command(
             name = "decrypt",
             description = "Copies an encrypted key file into a softsign file of mode 0600 that is not.")
-    public static final class DecryptCommand implements Callable<Integer> {
+    public static final class DecryptCommand extends BaseCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
@@ -321,6 +330,10 @@ public final class SoftsignCommand implements Runnable {
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
         private Path out;
 
+        DecryptCommand(Environment environment) {
+            super(environment);
+        }
+
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
@@ -334,7 +347,7 @@ public final class SoftsignCommand implements Runnable {
 
     /** {@code softsign show [-f base64|json] PATH}. */
     @Command(name = "show", description = "Shows public key and address of a key file; never the private key.")
-    public static final class ShowCommand implements Callable<Integer> {
+    public static final class ShowCommand extends BaseCommand {
         @Option(
                 names = {"-f", "--format"},
                 description = "Form of the file: ${COMPLETION-CANDIDATES} (default: detected from its content).")
@@ -345,6 +358,10 @@ public final class SoftsignCommand implements Runnable {
 
         @Parameters(paramLabel = "PATH", description = "The key file.")
         private Path path;
+
+        ShowCommand(Environment environment) {
+            super(environment);
+        }
 
         @Override
         public Integer call() throws KeyFaultException {

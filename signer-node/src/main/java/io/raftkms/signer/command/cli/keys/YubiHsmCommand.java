@@ -1,5 +1,7 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.command.cli.BaseCommand;
+import io.raftkms.signer.command.cli.CommandGroup;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.SignatureVerifier.Ed25519Verifier;
 import io.raftkms.protocol.files.Passphrase;
@@ -45,20 +47,9 @@ import picocli.CommandLine.TypeConversionException;
             YubiHsmCommand.TestCommand.class,
             YubiHsmKeysCommand.class
         })
-public final class YubiHsmCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    /** Fails, since a subcommand is needed. */
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "yubihsm needs one of detect, setup, test, keys");
-    }
-
+public final class YubiHsmCommand extends CommandGroup {
     @Command(name = "detect", description = "Shows the YubiHSM 2 behind the configured connector. Needs no password.")
-    static final class DetectCommand implements Callable<Integer> {
-        private final Environment environment;
-
+    static final class DetectCommand extends BaseCommand {
         @Mixin
         private ConfigurationOption configuration;
 
@@ -69,7 +60,7 @@ public final class YubiHsmCommand implements Runnable {
         record Result(String connector, String serial, String firmware, int largestMessage) {}
 
         DetectCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
@@ -94,14 +85,9 @@ public final class YubiHsmCommand implements Runnable {
             name = "test",
             description =
                     "Signs a text that means nothing several times, checks the signatures, and shows how long they took.")
-    static final class TestCommand implements Callable<Integer> {
+    static final class TestCommand extends BaseCommand {
         private static final int MOST = 100_000;
         private static final double NANOS = 1_000_000.0;
-
-        private final Environment environment;
-
-        @Spec
-        private CommandSpec spec;
 
         @Mixin
         private DeviceOptions device;
@@ -127,13 +113,13 @@ public final class YubiHsmCommand implements Runnable {
         record Result(int key, int signatures, double medianMillis, double longestMillis) {}
 
         TestCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
         public Integer call() throws KeyFaultException {
             if (count < 1 || count > MOST) {
-                throw new ParameterException(spec.commandLine(), "--count is 1 to " + MOST);
+                throw usage("--count is 1 to " + MOST);
             }
             int id = key == null ? configuredKey() : key;
             long[] nanos = device.inSession(environment, session -> signed(session, id));
@@ -150,8 +136,7 @@ public final class YubiHsmCommand implements Runnable {
         private int configuredKey() {
             return device.settings(environment).keys().stream()
                     .findFirst()
-                    .orElseThrow(() -> new ParameterException(
-                            spec.commandLine(), "the configuration names no key: give its id, as in yubihsm test 1"));
+                    .orElseThrow(() -> usage("the configuration names no key: give its id, as in yubihsm test 1"));
         }
 
         private long[] signed(YubiHsm session, int id) throws KeyUnusableException {

@@ -1,5 +1,7 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.command.cli.BaseCommand;
+import io.raftkms.signer.command.cli.CommandGroup;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -46,21 +48,10 @@ import picocli.CommandLine.Spec;
             YubiHsmKeysCommand.ImportCommand.class,
             YubiHsmKeysCommand.ExportCommand.class
         })
-final class YubiHsmKeysCommand implements Runnable {
-    @Spec
-    private CommandSpec spec;
-
-    /** Fails, since a subcommand is needed. */
-    @Override
-    public void run() {
-        throw new ParameterException(spec.commandLine(), "yubihsm keys needs one of list, generate, import, export");
-    }
-
+final class YubiHsmKeysCommand extends CommandGroup {
     /** {@code yubihsm keys list}. */
     @Command(name = "list", description = "Lists the asymmetric keys in the device with their addresses.")
-    static final class ListCommand implements Callable<Integer> {
-        private final Environment environment;
-
+    static final class ListCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
 
@@ -68,7 +59,7 @@ final class YubiHsmKeysCommand implements Runnable {
         private ResultOption result;
 
         ListCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
@@ -99,15 +90,10 @@ final class YubiHsmKeysCommand implements Runnable {
                 "Makes a new Ed25519 key in the device.",
                 "Every member needs the same key: export it, and import the backup into the other devices."
             })
-    static final class GenerateCommand implements Callable<Integer> {
+    static final class GenerateCommand extends BaseCommand {
         /** To try a prefix with, before there is a key. */
         private static final ConsensusPublicKey ANY = new ConsensusPublicKey(
                 KeyType.ED25519, ByteString.copyFrom(new byte[KeyType.ED25519.publicKeyBytes()]));
-
-        private final Environment environment;
-
-        @Spec
-        private CommandSpec spec;
 
         @Mixin
         private DeviceOptions device;
@@ -165,7 +151,7 @@ final class YubiHsmKeysCommand implements Runnable {
         private Integer key;
 
         GenerateCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
@@ -197,15 +183,13 @@ final class YubiHsmKeysCommand implements Runnable {
         /** Checked before there is a key. */
         private void requireUsableOptions() {
             if (backup != null && nonExportable) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        "there is no backup of a key that is --non-exportable: leave out one of the two");
+                throw usage("there is no backup of a key that is --non-exportable: leave out one of the two");
             }
             if (prefix != null) {
                 try {
                     PublicKeyText.bech32(ANY, prefix);
                 } catch (IllegalArgumentException e) {
-                    throw new ParameterException(spec.commandLine(), "--prefix: " + e.getMessage());
+                    throw usage("--prefix: " + e.getMessage());
                 }
             }
         }
@@ -220,7 +204,7 @@ final class YubiHsmKeysCommand implements Runnable {
                         "the key was made, but not its backup: " + e.getMessage(),
                         "Run yubihsm keys export --id " + key + " as soon as that is corrected.");
             }
-            PrintWriter err = spec.commandLine().getErr();
+            PrintWriter err = err();
             err.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
             err.flush();
         }
@@ -232,12 +216,7 @@ final class YubiHsmKeysCommand implements Runnable {
             description =
                     "Stores the validator's key in the device: from a priv_validator_key.json, from any key file that"
                             + " `softsign import` takes, or from a backup.")
-    static final class ImportCommand implements Callable<Integer> {
-        private final Environment environment;
-
-        @Spec
-        private CommandSpec spec;
-
+    static final class ImportCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
 
@@ -289,16 +268,14 @@ final class YubiHsmKeysCommand implements Runnable {
         private Path file;
 
         ImportCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
         public Integer call() throws KeyFaultException {
             boolean backup = isBackup();
             if (backup == (key != null)) {
-                throw new ParameterException(
-                        spec.commandLine(),
-                        key == null
+                throw usage(key == null
                                 ? "--id is missing: the id of the new key"
                                 : "a backup has its own id: leave out --id");
             }
@@ -344,12 +321,7 @@ final class YubiHsmKeysCommand implements Runnable {
                 "Writes a backup of a key, encrypted by the device with a wrap key.",
                 "`keys import -t wrap` stores it in another device that has the same wrap key."
             })
-    static final class ExportCommand implements Callable<Integer> {
-        private final Environment environment;
-
-        @Spec
-        private CommandSpec spec;
-
+    static final class ExportCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
 
@@ -375,7 +347,7 @@ final class YubiHsmKeysCommand implements Runnable {
         private record Exported(KeyLine key, byte[] backup) {}
 
         ExportCommand(Environment environment) {
-            this.environment = environment;
+            super(environment);
         }
 
         @Override
@@ -384,7 +356,7 @@ final class YubiHsmKeysCommand implements Runnable {
                     environment, session -> new Exported(KeyLine.of(session, key), session.export(wrapKey, key)));
             Path target = environment.directory().resolve(file).normalize();
             Backup.write(SecretFile.ofThisProcess(), target, exported.backup());
-            PrintWriter out = spec.commandLine().getOut();
+            PrintWriter out = out();
             out.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
             out.println(exported.key());
             out.flush();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.command.cli.BaseCommand;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.Passphrase;
@@ -38,17 +39,12 @@ import picocli.CommandLine.Spec;
                     + " by one for the administrator and one that may only sign, and stores a wrap key for backups.",
             "Their secrets are in files of mode 600. Files that exist are used again: take the same for every device."
         })
-final class YubiHsmSetupCommand implements Callable<Integer> {
+final class YubiHsmSetupCommand extends BaseCommand {
     /** An authentication key has 128 bits for each of its purposes. */
     private static final int PASSWORD = 16;
 
     private static final int WRAP_KEY = 32;
     private static final int WRAP_KEY_ID = 1;
-
-    private final Environment environment;
-
-    @Spec
-    private CommandSpec spec;
 
     @Mixin
     private ConfigurationOption configuration;
@@ -82,23 +78,19 @@ final class YubiHsmSetupCommand implements Callable<Integer> {
     private record Places(Path admin, Path signer, Path wrapKey) {}
 
     YubiHsmSetupCommand(Environment environment) {
-        this.environment = environment;
+        super(environment);
     }
 
     @Override
     public Integer call() throws KeyFaultException {
         YubiHsmAccess settings = DeviceOptions.configured(environment, configuration);
         if (adminKey == settings.authKey() || adminKey == YubiHsm.FACTORY_KEY) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--admin-key " + adminKey
+            throw usage("--admin-key " + adminKey
                             + " is taken, by the factory's key or by key of auth in the configuration");
         }
         Path signer = settings.password()
                 .file()
-                .orElseThrow(() -> new ParameterException(
-                        spec.commandLine(),
-                        "name a password_file instead of a password in auth of [[providers.yubihsm]]: the new"
+                .orElseThrow(() -> usage("name a password_file instead of a password in auth of [[providers.yubihsm]]: the new"
                                 + " password of the member will be written there"));
         Path out = environment.directory().resolve(directory).normalize();
         Places places = new Places(out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));
@@ -115,7 +107,7 @@ final class YubiHsmSetupCommand implements Callable<Integer> {
             byte[] wrapKey = SetupFiles.decodeHex(places.wrapKey(), digits, WRAP_KEY);
             store(connector, settings.authKey(), admin, member, wrapKey);
         }
-        PrintWriter text = spec.commandLine().getOut();
+        PrintWriter text = out();
         text.println("done; next, store the validator's key:");
         text.println("raftkms yubihsm keys import --auth-key " + adminKey + " --password-file " + places.admin()
                 + " --id " + settings.keys().stream().findFirst().orElse(1) + " priv_validator_key.json");
@@ -154,7 +146,7 @@ final class YubiHsmSetupCommand implements Callable<Integer> {
 
     /** Says what will happen, and asks for confirmation unless an option gives it. */
     private void confirm(YubiHsm.Info info, YubiHsmAccess settings, Places places) {
-        PrintWriter err = spec.commandLine().getErr();
+        PrintWriter err = err();
         err.println("This changes the YubiHSM 2 with serial number " + info.serial() + ", at " + settings.connector()
                 + ":");
         err.println("1. Writes new secrets to these files, or takes those that exist: " + places.admin() + ", "
@@ -170,12 +162,10 @@ final class YubiHsmSetupCommand implements Callable<Integer> {
         }
         Console console = System.console();
         if (console == null) {
-            throw new ParameterException(
-                    spec.commandLine(), "there is no terminal to ask on, and --yes was not given; nothing was changed");
+            throw usage("there is no terminal to ask on, and --yes was not given; nothing was changed");
         }
         if (!info.serial().equals(console.readLine("Type the serial number to begin: "))) {
-            throw new ParameterException(
-                    spec.commandLine(), "the answer was not the serial number; nothing was changed");
+            throw usage("the answer was not the serial number; nothing was changed");
         }
     }
 

@@ -310,8 +310,7 @@ final class VaultServer {
     }
 
     private KeyUnusableException forbidden(String what) {
-        return new KeyUnusableException(this + " does not let the token in " + settings.tokenFile() + " " + what
-                + " the key " + settings.key() + ". Its policy needs " + policies());
+        return new KeyUnusableException("the token in " + settings.tokenFile() + " may not " + what + " the key " + settings.key() + " on " + this + ". Its policy needs " + policies());
     }
 
     private String policies() {

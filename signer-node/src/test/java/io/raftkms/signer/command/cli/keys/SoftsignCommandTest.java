@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -381,14 +382,14 @@ class SoftsignCommandTest {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         KeyFault[] fault = new KeyFault[1];
-        CommandLine commands = new CommandLine(new SoftsignCommand())
+        CommandLine commands = Program.commandLine(Environment.ofProcess(), "softsign")
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
                 .setExecutionExceptionHandler((e, command, parsed) -> {
                     fault[0] = ((KeyFaultException) e).fault();
                     return 12;
                 });
-        int exitCode = commands.execute(arguments);
+        int exitCode = commands.execute(Stream.concat(Stream.of("softsign"), Stream.of(arguments)).toArray(String[]::new));
         return new Result(exitCode, out.toString(), err.toString(), Optional.ofNullable(fault[0]));
     }
 }
