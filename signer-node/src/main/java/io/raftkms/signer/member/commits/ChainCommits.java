@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +39,6 @@ final class ChainCommits {
     /** A node that restarts fails a few times; nobody needs to know. */
     static final int TOLD_FAILURES = 4;
 
-    private static final int MOST_DOUBLINGS = 6;
-
     /** For the search through older blocks; comparing new ones waits for it. */
     private static final Duration SEARCH = Duration.ofSeconds(5);
 
@@ -54,13 +51,12 @@ final class ChainCommits {
     private final CommitCounts counts;
     private final NodeRpc node;
     private final LongSupplier nanoTime;
+    private final RetryPause retry;
 
     private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
     private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
     private long next = NOT_BEGUN;
     private String trouble = "";
-    private int failures;
-    private long retryNanos;
     private volatile List<String> warnings = List.of();
 
     ChainCommits(
@@ -71,6 +67,7 @@ final class ChainCommits {
         this.counts = counts;
         this.node = new NodeRpc(settings.rpc());
         this.nanoTime = nanoTime;
+        this.retry = new RetryPause(nanoTime);
 
         counts.show(chainId);
     }
@@ -94,9 +91,9 @@ final class ChainCommits {
         if (!leads) {
             next = NOT_BEGUN;
             trouble = "";
-            failures = 0;
+            retry.reset();
             keys.values().forEach(WatchedKey::startRow);
-        } else if (failures == 0 || nanoTime.getAsLong() - retryNanos >= 0) {
+        } else if (retry.isOver()) {
             try {
                 read();
                 worked();
@@ -211,20 +208,18 @@ final class ChainCommits {
 
     private void worked() {
         trouble = "";
-        if (failures >= TOLD_FAILURES) {
+        if (retry.failures() >= TOLD_FAILURES) {
             LOG.info("chain {}: commits are compared again", chainId);
         }
-        failures = 0;
+        retry.reset();
     }
 
-    /** After each failure in a row, waits twice as long: from 2 seconds to 64. */
     private void failed(IOException e) {
-        failures++;
-        retryNanos = nanoTime.getAsLong() + TimeUnit.SECONDS.toNanos(1L << Math.min(failures, MOST_DOUBLINGS));
-        if (failures >= TOLD_FAILURES) {
+        retry.failed();
+        if (retry.failures() >= TOLD_FAILURES) {
             trouble = "chain " + chainId + ": commits cannot be compared, node " + node + ": " + e.getMessage();
         }
-        if (failures == TOLD_FAILURES) {
+        if (retry.failures() == TOLD_FAILURES) {
             LOG.warn("{}; trying again", trouble);
         }
     }

@@ -7,6 +7,7 @@ import io.raftkms.signer.common.rpc.NodeRpc;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,6 +34,11 @@ public final class VotingShare {
     /** Why the share of a chain is not known. */
     private final Map<String, String> troubles = new ConcurrentSkipListMap<>();
 
+    /** By chain and node, so that a corrected {@code rpc} is asked at once. */
+    private final Map<Source, RetryPause> retries = new HashMap<>();
+
+    private record Source(String chain, URI rpc) {}
+
     private record Share(URI rpc, double part, long readNanos) {
         boolean isThird() {
             return part >= 1.0 / 3;
@@ -56,7 +62,7 @@ public final class VotingShare {
                 : !share.isThird();
     }
 
-    /** Asks the nodes of chains whose votes are guessed, every ten minutes; may take seconds. */
+    /** Asks the nodes of chains whose votes are guessed, every ten minutes, and sooner after a failure; may take seconds. */
     public void check() {
         for (ChainSettings chain : configured.get()) {
             if (!chain.guessVotes() || chain.commits().isEmpty()) {
@@ -68,13 +74,14 @@ public final class VotingShare {
             Share known = shares.get(chain.id());
             boolean due =
                     known == null || !known.rpc.equals(rpc) || nanoTime.getAsLong() - known.readNanos >= INTERVAL_NANOS;
-            if (due) {
-                read(chain.id(), rpc);
+            RetryPause retry = retries.computeIfAbsent(new Source(chain.id(), rpc), source -> new RetryPause(nanoTime));
+            if (due && retry.isOver()) {
+                read(chain.id(), rpc, retry);
             }
         }
     }
 
-    private void read(String chain, URI rpc) {
+    private void read(String chain, URI rpc, RetryPause retry) {
         Set<String> own = keys.get().stream()
                 .filter(key -> key.chainId().equals(chain))
                 .map(key -> ConsensusAddress.of(key.publicKey()).hex())
@@ -87,7 +94,9 @@ public final class VotingShare {
             }
             shares.put(chain, share);
             troubles.remove(chain);
+            retry.reset();
         } catch (IOException e) {
+            retry.failed();
             if (!shares.containsKey(chain)) {
                 String trouble = "chain " + chain
                         + ": no votes are guessed until rpc tells this validator's voting power: " + e.getMessage();

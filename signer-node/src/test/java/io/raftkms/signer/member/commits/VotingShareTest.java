@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class VotingShareTest {
@@ -55,6 +56,44 @@ class VotingShareTest {
     }
 
     @Test
+    void aNodeThatDoesNotAnswerIsAskedLessAndLessOften() throws Exception {
+        try (FakeNode node =
+                new FakeNode(CHAIN, ConsensusAddress.of(key.publicKey()).hex())) {
+            VotingShare share = watching(node);
+            share.check();
+            nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+            share.check();
+            node.hasOnePartOf(4);
+
+            nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+            share.check();
+            assertThat(share.allowsGuesses(CHAIN)).as("within the second pause").isFalse();
+
+            nanos.addAndGet(Duration.ofSeconds(1).toNanos());
+            share.check();
+            assertThat(share.allowsGuesses(CHAIN)).isTrue();
+            assertThat(share.warnings()).isEmpty();
+        }
+    }
+
+    @Test
+    void aCorrectedRpcIsAskedAtOnce() throws Exception {
+        String address = ConsensusAddress.of(key.publicKey()).hex();
+        try (FakeNode silent = new FakeNode(CHAIN, address);
+                FakeNode good = new FakeNode(CHAIN, address)) {
+            good.hasOnePartOf(4);
+            AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
+            VotingShare share = new VotingShare(() -> chainOf(configured.get()), () -> List.of(key), nanos::get);
+            share.check();
+
+            configured.set(good);
+            share.check();
+
+            assertThat(share.allowsGuesses(CHAIN)).isTrue();
+        }
+    }
+
+    @Test
     void aChainWithoutRpcIsLeftToTheOperator() {
         List<ChainSettings> chains =
                 List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.empty(), false, true));
@@ -64,8 +103,11 @@ class VotingShareTest {
     }
 
     private VotingShare watching(FakeNode node) {
-        List<ChainSettings> chains = List.of(new ChainSettings(
+        return new VotingShare(() -> chainOf(node), () -> List.of(key), nanos::get);
+    }
+
+    private static List<ChainSettings> chainOf(FakeNode node) {
+        return List.of(new ChainSettings(
                 CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(node.uri(), false)), false, true));
-        return new VotingShare(() -> chains, () -> List.of(key), nanos::get);
     }
 }
