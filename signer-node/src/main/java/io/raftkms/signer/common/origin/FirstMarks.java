@@ -4,6 +4,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.origin.HomeOrigin.SignedHeights;
@@ -23,6 +24,7 @@ import java.util.OptionalLong;
  * <tr><td>a file about it cannot be read<td>none<td>everything
  * <tr><td>made by {@code cluster recover} for this key<td>{@code state recover}<td>import, init
  * <tr><td>made by {@code cluster grow} for this key<td>{@code state import} of what was handed over<td>other files, init
+ * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
  * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
  * <tr><td>any other<td>{@code state import} or {@code state init}<td>nothing
  * </table>
@@ -104,11 +106,7 @@ public final class FirstMarks {
             throw handedOver(key);
         }
         if (isHandedOver(key)) {
-            throw new CommandException(
-                    MessageCode.ENROLMENT_ELSEWHERE,
-                    "the key of chain " + key.chainId() + " was handed to another signer or cluster ("
-                            + SignedHeights.FILE + "), which may have signed at any height since",
-                    command(key));
+            throw sealedHere(key);
         }
         requireAbove(key, enrolment.mark());
     }
@@ -125,6 +123,9 @@ public final class FirstMarks {
         boolean fromGrowth = madeFor(key, HomeOrigin.GROW) && handedOverTo.equals(origin.map(HomeOrigin::clusterId));
         if (madeFor(key, HomeOrigin.RECOVER) || (madeFor(key, HomeOrigin.GROW) && !fromGrowth)) {
             throw handedOver(key);
+        }
+        if (isHandedOver(key) && !isAfterTheSeal(key, at)) {
+            throw sealedHere(key);
         }
         requireAbove(key, at);
     }
@@ -149,6 +150,12 @@ public final class FirstMarks {
         return signed.filter(heights -> heights.isHandedOver(key)).isPresent();
     }
 
+    /** The export for tmkms can name the first proposal of the next height, although nobody has signed there. */
+    private boolean isAfterTheSeal(KeyId key, HeightRoundStep at) {
+        long sealed = signedUpTo(key).orElseThrow();
+        return at.height() > sealed && !at.equals(new HeightRoundStep(sealed + 1, 0, Step.PROPOSAL));
+    }
+
     private OptionalLong signedUpTo(KeyId key) {
         return signed.map(heights -> heights.of(key)).orElse(OptionalLong.empty());
     }
@@ -168,6 +175,14 @@ public final class FirstMarks {
                 "the key of chain " + key.chainId() + " has signed in another cluster, from which "
                         + origin.orElseThrow().madeBy() + " made this one: any other mark can be too low",
                 "run " + command(key));
+    }
+
+    private CommandException sealedHere(KeyId key) {
+        return new CommandException(
+                MessageCode.ENROLMENT_ELSEWHERE,
+                "the key of chain " + key.chainId() + " was handed to another signer or cluster (" + SignedHeights.FILE
+                        + "), which may have signed at any height since",
+                command(key));
     }
 
     private void requireAbove(KeyId key, HeightRoundStep mark) {

@@ -8,10 +8,12 @@ import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
+import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.common.export.SealedFile;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.origin.HomeOrigin.SignedHeights;
@@ -92,6 +94,22 @@ class FirstMarksTest {
         marks.requireInit(KEY, floor(160));
         marks.requireInit(NEW_CHAIN, new Enrolment.NewChain(1));
         assertThat(marks.acceptsStateFilesOf("chain-1")).isFalse();
+    }
+
+    @Test
+    void memberThatSealedAKeyAndLostItsDataTakesNoneOfItsOwnExports() throws Exception {
+        FakeMember member = new FakeMember();
+        member.commit(new Command.Enrol(KEY, floor(100)));
+        then(SignedHeights.in(home), member, new Command.Seal(KEY)).write(home);
+        SealedFile sealed = SealedFile.of(member.ledger().key(KEY).orElseThrow());
+        FirstMarks marks = FirstMarks.of(home);
+
+        for (byte[] export : List.of(sealed.filePv(Optional.empty()), sealed.tmkms())) {
+            HeightRoundStep at = StateFile.parse(export).at();
+            assertRefused(() -> marks.requireFile(KEY, at, Optional.empty()), "was handed to another signer");
+        }
+        assertRefused(() -> marks.requireInit(KEY, floor(5000)), "was handed to another signer");
+        marks.requireFile(KEY, new HeightRoundStep(101, 0, Step.PREVOTE), Optional.empty());
     }
 
     @Test
