@@ -26,7 +26,7 @@ public final class RelayReports {
     /** A relay that no member has heard for this long does not run, or is cut off. */
     static final Duration SILENT = Duration.ofSeconds(5);
 
-    private static final int MOST_ENTRIES = 64;
+    private static final int MOST_ENTRIES = 256;
     private static final int LONGEST_TEXT = 500;
 
     private RelayReports() {}

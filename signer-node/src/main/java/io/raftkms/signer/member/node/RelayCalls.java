@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.node;
 
+import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -32,10 +33,14 @@ import java.util.function.Supplier;
 final class RelayCalls {
     /** A relay that has ended stays in the status for this long. */
     private static final Duration REMEMBERED = Duration.ofMinutes(10);
-    /** Copies of one relay; with more, the one that was heard longest ago is forgotten. */
-    private static final int MOST_COPIES = 16;
+    /**
+     * For the reports of all copies of one relay; beyond it, the copy that was heard longest ago is forgotten. Members
+     * pass reports on with their own facts, and a relay must not be able to make those too long for a message.
+     */
+    private static final int MOST_BYTES = 128 * 1024;
 
-    private record Heard(Relay relay, long atNanos) {}
+    /** @param bytes length of the report as JSON */
+    private record Heard(Relay relay, int bytes, long atNanos) {}
 
     private final ClusterMember member;
     private final Duration leaderless;
@@ -120,12 +125,14 @@ final class RelayCalls {
                 said.links(),
                 warnings);
         heard.remove(relay.copy());
-        heard.put(relay.copy(), new Heard(relay, nanoTime.getAsLong()));
+        heard.put(relay.copy(), new Heard(relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
         List<Heard> copies = heard.values().stream()
                 .filter(one -> one.relay().name().equals(relay.name()))
                 .toList();
-        if (copies.size() > MOST_COPIES) {
-            heard.remove(copies.get(0).relay().copy());
+        int bytes = copies.stream().mapToInt(Heard::bytes).sum();
+        for (int oldest = 0; bytes > MOST_BYTES; oldest++) {
+            heard.remove(copies.get(oldest).relay().copy());
+            bytes -= copies.get(oldest).bytes();
         }
     }
 

@@ -1,0 +1,74 @@
+package io.raftkms.signer.member.node;
+
+import java.time.Clock;
+import java.util.Collections;
+import java.time.Duration;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import java.util.HashSet;
+import java.time.Instant;
+import io.raftkms.consensus.rule.KeyId;
+import java.util.List;
+import java.util.Optional;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.consensus.tls.RelayIdentity;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import io.raftkms.signer.member.admin.RelayReports.ToRelay;
+import java.time.ZoneOffset;
+import static org.assertj.core.api.Assertions.assertThat;
+import io.raftkms.signer.member.admin.AdminApi.AdminJson;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
+
+/** What a member tells relays, and what it remembers of them. */
+class RelayCallsTest {
+    private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+    private static final KeyId ALLOWED = new KeyId("chain-1", new RecordedKey(1).publicKey());
+
+    private final Set<String> revoked = new HashSet<>();
+    private final RelayCalls calls = new RelayCalls(
+            new FakeMember(),
+            Duration.ofSeconds(1),
+            name -> Optional.of("revoked").filter(text -> revoked.contains(name)),
+            () -> List.of(ALLOWED, new KeyId("chain-2", ALLOWED.publicKey())),
+            () -> true,
+            Clock.fixed(NOW, ZoneOffset.UTC),
+            () -> 0);
+
+    @Test
+    void namesTheMembersAndOnlyTheKeysOfTheRelaysChains() {
+        ToRelay said = call("node", "10.0.0.5", 365, List.of());
+
+        assertThat(said.voters()).containsExactly("a:26671", "b:26671", "c:26671");
+        assertThat(said.keys())
+                .containsExactly(new ToRelay.Key("chain-1", ALLOWED.publicKey().hex(), false, "key of chain chain-1 is not enrolled"));
+    }
+
+    @Test
+    void warnsOfACertificateThatEndsAndForgetsARevokedRelay() {
+        call("node", "10.0.0.5", 10, List.of());
+        assertThat(calls.relays().get(0).warnings()).singleElement().asString().startsWith("RK-1704 ");
+
+        revoked.add("node");
+
+        assertThat(call("node", "10.0.0.5", 10, List.of())).isEqualTo(ToRelay.refusing("a", "revoked"));
+        assertThat(calls.relays()).isEmpty();
+    }
+
+    @Test
+    void copiesOfOneRelayCanNeitherFillTheMembersFactsNorPushOutAnotherRelay() {
+        call("honest", "10.0.0.5", 365, List.of());
+        for (int copy = 0; copy < 50; copy++) {
+            call("stolen", "10.0.1." + copy, 365, Collections.nCopies(100, "x".repeat(500)));
+        }
+
+        assertThat(AdminJson.bytes(calls.relays()).length).isLessThan(200_000);
+        assertThat(calls.relays()).extracting(Relay::address).contains("10.0.0.5", "10.0.1.49");
+    }
+
+    private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {
+        RelayIdentity identity = new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)));
+        return calls.answer(new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
+    }
+}
