@@ -1,5 +1,6 @@
 package io.raftkms.chaos.containers;
 
+import io.raftkms.chaos.cluster.ChildProcess;
 import io.raftkms.chaos.cluster.ConsensusKey;
 import io.raftkms.chaos.cluster.Program;
 import java.io.IOException;
@@ -53,6 +54,9 @@ final class Homes {
             line.addAll(List.of("--member", member + "=" + host + ",listen=0.0.0.0"));
         }
         line.addAll(List.of("--validator", node(0), "--validator", node(layout.chains())));
+        if (layout.relayed()) {
+            line.addAll(List.of("--relay", "node"));
+        }
         line.addAll(List.of("--key", key.file().toString(), "--out", homes.toString()));
         Program.find().mustRun(LIMIT, line.toArray(String[]::new));
         for (String member : layout.members()) {
@@ -60,6 +64,19 @@ final class Homes {
             Files.writeString(file, fitted(Files.readString(file)));
         }
         return homes;
+    }
+
+    /**
+     * Starts the relay whose home {@link #make} has written. It runs on a JVM, which can take the members' names from a
+     * file: the engine's name server answers only containers.
+     */
+    ChildProcess startRelay(Path directory) throws IOException {
+        Path hosts = Files.write(
+                directory.resolve("hosts"),
+                layout.members().stream().map(member -> bridge.address(member) + " " + member).toList());
+        List<String> command = new ArrayList<>(List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts));
+        command.addAll(Program.of(Program.find().home()).serving("relay", "-c", directory.resolve("homes/relay").toString()));
+        return ChildProcess.start("relay", command, directory.resolve("relay.log"));
     }
 
     private String fitted(String text) {

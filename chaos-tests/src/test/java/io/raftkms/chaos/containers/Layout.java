@@ -1,5 +1,6 @@
 package io.raftkms.chaos.containers;
 
+import io.raftkms.chaos.run.Relays;
 import io.raftkms.chaos.faults.Network.Conditions;
 import java.time.Duration;
 import java.util.List;
@@ -51,6 +52,11 @@ record Layout(String name, List<String> members, int chains, Map<String, Conditi
     /** Whether there are proxies between members, and between members and nodes. */
     boolean proxied() {
         return !sites.isEmpty();
+    }
+
+    /** Whether a relay on this machine serves the nodes. It is made for one chain. */
+    boolean relayed() {
+        return Relays.WANTED && chains == 1;
     }
 
     /** The network conditions on the way from one to another. */

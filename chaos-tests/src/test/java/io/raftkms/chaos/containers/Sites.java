@@ -1,5 +1,6 @@
 package io.raftkms.chaos.containers;
 
+import java.util.Optional;
 import io.raftkms.chaos.faults.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,8 +20,10 @@ final class Sites {
             return new Network(Map::of, random);
         }
         Bridge bridge = cluster.bridge();
+        // A relay is where its node is.
+        Optional<String> relay = Optional.of(Nodes.HONEST).filter(node -> cluster.layout().relayed());
         Network network = Network.among(
-                accepted -> bridge.memberAt(accepted.getInetAddress().getHostAddress()), random);
+                accepted -> bridge.memberAt(accepted.getInetAddress().getHostAddress()).or(() -> relay), random);
         List<String> members = cluster.names();
         for (String member : members) {
             int raft = cluster.homes().raftPort(member);

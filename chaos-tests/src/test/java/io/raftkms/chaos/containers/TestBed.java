@@ -1,5 +1,7 @@
 package io.raftkms.chaos.containers;
 
+import io.raftkms.chaos.cluster.ChildProcess;
+import java.util.Optional;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Network;
 import io.raftkms.chaos.judge.Checker;
@@ -26,6 +28,7 @@ final class TestBed implements AutoCloseable {
     private final Network network;
     private final List<Heights> heights;
     private final Hearing hearing;
+    private Optional<ChildProcess> relay = Optional.empty();
     private boolean sound = true;
 
     private TestBed(Layout layout, Random random) throws IOException, InterruptedException {
@@ -40,6 +43,9 @@ final class TestBed implements AutoCloseable {
         TestBed testBed = new TestBed(layout, random);
         try {
             testBed.cluster.begin();
+            if (layout.relayed()) {
+                testBed.relay = Optional.of(testBed.cluster.homes().startRelay(testBed.directory));
+            }
             return testBed;
         } catch (IOException | InterruptedException | RuntimeException failed) {
             testBed.close();
@@ -98,6 +104,7 @@ final class TestBed implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
+        relay.ifPresent(ChildProcess::close);
         network.close();
         cluster.close();
         Workplace.remove(directory);

@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
  * and a node hits the way between the member and that node's relay. A run without relays has an empty set of them.
  */
 public final class Relays implements AutoCloseable {
+    /** {@code RAFTKMS_RELAYS=yes} puts relays in the place of the members' own links. */
+    public static final boolean WANTED = "yes".equals(System.getenv("RAFTKMS_RELAYS"));
+
     private static final Duration COMMAND = Duration.ofMinutes(2);
     private static final List<String> STEPS = List.of("none", "proposal", "prevote", "precommit");
     /** Members' clocks may be wrong, so the order of releases is judged at the nodes only. */

@@ -60,8 +60,6 @@ public record Run(
     private static final String CHAIN_ID = "raftkms-chaos";
     /** {@code RAFTKMS_GUESS_VOTES=yes} lets members reserve votes before the nodes ask for them. */
     private static final boolean GUESSING = "yes".equals(System.getenv("RAFTKMS_GUESS_VOTES"));
-
-    private static final boolean RELAYS = "yes".equals(System.getenv("RAFTKMS_RELAYS"));
     /**
      * After this time without recovery a run is stuck. It is long, because a busy machine only makes a cluster slow: how
      * long a recovery takes is measured, and is no fault.
@@ -111,8 +109,7 @@ public record Run(
                     distance,
                     rate,
                     rawBytes,
-                    RELAYS,
-                    RELAYS ? "RAFTKMS_RELAYS=yes " + again : again);
+                    Relays.WANTED, Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again);
         }
 
         public Plan {
