@@ -112,7 +112,7 @@ public final class SoftsignCommand extends CommandGroup {
                         "account keys sign transactions, which raftkms does not do; it makes consensus keys only");
             }
             output.requireUsablePrefix();
-            try (SecretSeed seed = SecretSeed.random(algorithm, new SecureRandom())) {
+            try (SecretSeed seed = SecretSeed.random(algorithm, environment.random())) {
                 files().create(path, seed);
                 output.print("wrote a new key to " + path + KeyOutput.format(seed.type()), path, seed.publicKey());
             }
@@ -234,7 +234,6 @@ public final class SoftsignCommand extends CommandGroup {
     public static final class EncryptCommand extends BaseCommand {
         private final SecretFile secrets;
         private final Passphrases.Prompt prompt;
-        private final SecureRandom random;
 
         @Option(
                 names = "--passphrase-file",
@@ -252,18 +251,14 @@ public final class SoftsignCommand extends CommandGroup {
         private Path out;
 
         /** Asks on the terminal of this process. */
-        public EncryptCommand() {
-            this(SecretFile.ofThisProcess(), Passphrases::askOnTerminal, new SecureRandom());
+        EncryptCommand(Environment environment) {
+            this(environment, SecretFile.ofThisProcess(), Passphrases::askOnTerminal);
         }
 
-        EncryptCommand(SecretFile secrets, Passphrases.Prompt prompt, SecureRandom random) {
+        EncryptCommand(Environment environment, SecretFile secrets, Passphrases.Prompt prompt) {
+            super(environment);
             this.secrets = secrets;
             this.prompt = prompt;
-            this.random = random;
-        }
-
-        EncryptCommand(Environment environment) {
-            super(environment);
         }
 
         @Override
@@ -273,7 +268,7 @@ public final class SoftsignCommand extends CommandGroup {
             SoftsignKeyFile files = new SoftsignKeyFile(secrets, passphrases);
             try (SecretSeed seed = files.readAnyForm(in);
                     Passphrase passphrase = passphraseFile == null ? typedTwice() : passphrases.read(passphraseFile)) {
-                files.createEncrypted(out, seed, passphrase, random);
+                files.createEncrypted(out, seed, passphrase, environment.random());
                 output.print(
                         "encrypted " + in + " into " + out + "; shred the original once the member has started with "
                                 + out,

@@ -293,10 +293,9 @@ class SoftsignCommandTest {
 
     private static int encrypt(List<String> answers, String in, Path out) {
         Iterator<String> typed = answers.iterator();
-        EncryptCommand command = new EncryptCommand(
+        EncryptCommand command = new EncryptCommand(Environment.ofProcess(),
                 new SecretFile(ProcessGroups.ofThisProcess()),
-                question -> Passphrase.ofTyped(typed.next().toCharArray()),
-                new SecureRandom());
+                question -> Passphrase.ofTyped(typed.next().toCharArray()));
         return new CommandLine(command)
                 .setOut(new PrintWriter(new StringWriter()))
                 .setExecutionExceptionHandler((e, line, parsed) -> 12)
