@@ -263,7 +263,7 @@ final class FailoverDrill {
         return members.notReady()
                 .map(lacking -> lacking
                         + (settings.kind() == FailoverKind.KILL
-                                ? "; its supervisor should have restarted it: check its host, or run raftkms start -c"
+                                ? "; its supervisor should have restarted it: check its host, or run systemctl start raftkms there, or raftkms start -c"
                                         + " FILE there"
                                 : "; see its log, and raftkms cluster status"))
                 .orElse("every member is ready by now, or no vote was requested: check the validator node");

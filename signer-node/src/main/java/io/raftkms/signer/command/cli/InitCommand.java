@@ -190,8 +190,8 @@ final class InitCommand extends BaseCommand {
         out.println("  raftkms start -c " + Text.shellWord(file));
         out.println(
                 signed
-                        ? "  A member has signed in this home before. Never import an old state file; enrol the key with "
-                                + StateCommand.WITHOUT_STATE_FILE
+                        ? "  A member has signed in this home before. Never import an old state file; once the"
+                                + " member runs, raftkms cluster status names the command that enrols the key"
                         : "  then enrol the key: raftkms state import or state init, see their --help");
     }
 }

@@ -121,7 +121,7 @@ final class PeerChecks {
                     : Finding.warn(
                             check,
                             text + "; its host refuses port " + (raft.open() ? member.peerPort() : member.raftPort()),
-                            "start it: raftkms start -c FILE; the first start of a cluster needs all members");
+                            "start it there: systemctl start raftkms, or raftkms start -c FILE as its user; the first start of a cluster needs all members");
         } catch (IOException e) {
             return Finding.fail(
                     check,

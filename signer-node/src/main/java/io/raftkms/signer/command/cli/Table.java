@@ -1,5 +1,7 @@
 package io.raftkms.signer.command.cli;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +10,9 @@ import java.util.stream.Stream;
 
 /** A table for people. */
 final class Table {
+    /** A specifier of a format; the group is the width of a column of text. */
+    private static final Pattern COLUMN = Pattern.compile("%(?:-([0-9]+)s|[-,0-9.]*[sdf])");
+
     private final String format;
     private final List<Object[]> rows = new ArrayList<>();
 
@@ -33,8 +38,26 @@ final class Table {
     }
 
     List<String> lines() {
+        String wide = widened();
         return rows.stream()
-                .map(row -> String.format(Locale.ROOT, format, row).stripTrailing())
+                .map(row -> String.format(Locale.ROOT, wide, row).stripTrailing())
                 .toList();
+    }
+
+    /** The format, with each column of text at least as wide as its longest cell. A row's last cell pushes nothing. */
+    private String widened() {
+        AtomicInteger next = new AtomicInteger();
+        return COLUMN.matcher(format).replaceAll(column -> {
+            int index = next.getAndIncrement();
+            if (column.group(1) == null) {
+                return "$0";
+            }
+            int longest = rows.stream()
+                    .filter(row -> Stream.of(row).skip(index + 1L).anyMatch(later -> !later.equals("")))
+                    .mapToInt(row -> row[index].toString().length())
+                    .max()
+                    .orElse(0);
+            return "%-" + Math.max(Integer.parseInt(column.group(1)), longest) + "s";
+        });
     }
 }

@@ -1,5 +1,7 @@
 package io.raftkms.signer.common.export;
 
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.StateFile;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
@@ -72,6 +74,15 @@ public final class SealedFile {
         return block.map(signed -> new TmkmsStateFile(at, signed))
                 .orElseGet(() -> new TmkmsStateFile(nextProposal(at), BlockId.NIL))
                 .encode();
+    }
+
+    /** Whether a state file says the same as {@link #tmkms}, in whatever layout: then tmkms has signed nothing since. */
+    public boolean isExportForTmkms(byte[] file) {
+        try {
+            return StateFile.parse(file).equals(StateFile.parse(tmkms()));
+        } catch (FileFormatException another) {
+            return false;
+        }
     }
 
     /**

@@ -90,8 +90,9 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
      *
      * @param format version of the file, 1
      * @param note for whoever opens the file
+     * @param original what tells the member's {@code data/} from a copy of it; null if it is not known
      */
-    public record SignedHeights(int format, String note, List<Key> keys) {
+    public record SignedHeights(int format, String note, List<Key> keys, String original) {
         public static final String FILE = "signed.json";
 
         private static final int FORMAT = 1;
@@ -113,12 +114,12 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
             keys = List.copyOf(keys);
         }
 
-        private static SignedHeights of(List<Key> keys) {
+        private static SignedHeights of(List<Key> keys, String original) {
             return new SignedHeights(
                     FORMAT,
                     "raftkms writes here how high each key may have signed, in case that data/ is lost. Never edit or"
                             + " remove it.",
-                    keys);
+                    keys, original);
         }
 
         /**
@@ -127,7 +128,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
          * @throws IOException also if the file is damaged
          */
         public static SignedHeights in(Path home) throws IOException {
-            return HomeOrigin.read(home.resolve(FILE), SignedHeights.class).orElse(of(List.of()));
+            return HomeOrigin.read(home.resolve(FILE), SignedHeights.class).orElse(of(List.of(), null));
         }
 
         public void write(Path home) throws IOException {
@@ -140,6 +141,15 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
                     .filter(key -> key.is(id))
                     .mapToLong(Key::height)
                     .findFirst();
+        }
+
+        public SignedHeights withOriginal(String now) {
+            return of(keys, now);
+        }
+
+        /** Whether the key has signed here. */
+        public boolean has(KeyId id) {
+            return of(id).isPresent();
         }
 
         /** Whether any key has signed on the chain. */
@@ -183,7 +193,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
                             state.sealed() ? true : null));
                 }
             }
-            return next.equals(keys) ? Optional.empty() : Optional.of(of(next));
+            return next.equals(keys) ? Optional.empty() : Optional.of(of(next, original));
         }
 
         private boolean says(KeyState state) {

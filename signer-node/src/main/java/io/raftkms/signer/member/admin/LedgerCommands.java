@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.admin;
 
+import io.raftkms.signer.common.export.SealedFile;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -159,7 +160,11 @@ public final class LedgerCommands implements RouteGroup {
         Optional<KeyState> state = member.ledger().key(key);
         Command command;
         if (state.isPresent() && state.get().sealed()) {
-            command = new Command.Unseal(key, judged.floor(), request.neverUsedElsewhere());
+            // The export for tmkms can name a position above the seal, at which nobody has signed.
+            Enrolment.Floor floor = SealedFile.of(state.get()).isExportForTmkms(request.file())
+                    ? new Enrolment.Floor(state.get().mark(), Optional.empty())
+                    : judged.floor();
+            command = new Command.Unseal(key, floor, request.neverUsedElsewhere());
         } else if (state.isPresent() && request.raise()) {
             command = new Command.Raise(key, judged.floor());
         } else {

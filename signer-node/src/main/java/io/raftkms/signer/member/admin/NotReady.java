@@ -29,6 +29,8 @@ import java.util.stream.Stream;
 public record NotReady(String cause, String next) {
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
+    private static final String START =
+            "start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)";
 
     public String line() {
         return "NOT READY: " + cause + ": " + next;
@@ -43,7 +45,7 @@ public record NotReady(String cause, String next) {
     /** @param missing the members whose hello is still missing, with reasons */
     static NotReady hello(String missing) {
         return new NotReady(
-                "waiting for hello from " + missing, "raftkms start -c FILE on the members that do not run");
+                "waiting for hello from " + missing, START);
     }
 
     /** @param joiner this member, which no membership in its log names */
@@ -100,7 +102,7 @@ public record NotReady(String cause, String next) {
                 .collect(Collectors.joining(", "));
         return new NotReady(
                 NO_LEADER + ": a majority of " + names + " must run and reach each other",
-                "raftkms start -c FILE on the members that do not run");
+                START);
     }
 
     /**

@@ -244,4 +244,16 @@ public final class UpgradeCommands implements RouteGroup {
             });
         }
     }
+
+    /** On the leader of a cluster that has keys from before the rule for marks in doubt: that it lacks this rule. */
+    public static Optional<String> warning(ClusterMember member) {
+        LedgerState ledger = member.ledger();
+        boolean lacks = member.leadership().ready()
+                && !ledger.keys().isEmpty()
+                && ledger.version() < KnownVersions.firstWithUnconfirmedMarks();
+        return lacks
+                ? Optional.of("an imported or raised mark is believed without the chain's confirmation until the upgrade"
+                        + " is final: raftkms cluster finalize-upgrade -c FILE, once all members run this release")
+                : Optional.empty();
+    }
 }

@@ -1,5 +1,10 @@
 package io.raftkms.signer.member.node;
 
+import io.raftkms.consensus.memory.DataDirectory;
+import java.nio.file.Files;
+import io.raftkms.consensus.rule.KnownVersions;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
@@ -19,6 +24,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps {@link SignedHeights} beside the configuration of a single member. In a larger cluster, the other members know
  * a member that has lost its data.
+ *
+ * <p>A backup of the whole home restores that file too. But a restored file has another inode or time than the original,
+ * so the member notices that it runs from a copy. It cannot know how old that is, so it believes its marks only once the
+ * chain has confirmed them. A snapshot of a disk keeps inodes and times, and goes unnoticed.
  */
 final class SignedHeightsFile {
     private static final Logger LOG = LoggerFactory.getLogger(SignedHeightsFile.class);
@@ -26,6 +35,7 @@ final class SignedHeightsFile {
 
     private final ClusterMember member;
     private final Path home;
+    private final Optional<String> original;
     private volatile Optional<SignedHeights> written;
     private volatile String failure;
 
@@ -34,6 +44,27 @@ final class SignedHeightsFile {
         this.member = member;
         this.home = home;
         this.written = read(home);
+        this.original = originalOf(home);
+    }
+
+    /** The identity is written once, when the home is made. A new owner or mode changes neither of the two values. */
+    private static Optional<String> originalOf(Path home) {
+        try {
+            Path identity = new DataDirectory(home.resolve("data")).identity();
+            return Optional.of(Files.getAttribute(identity, "unix:ino") + " " + Files.getLastModifiedTime(identity).to(TimeUnit.MICROSECONDS));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the home is a copy, and the key's mark is not in doubt yet. */
+    private boolean isBelievedFromACopy(KeyState state) {
+        return written.filter(file -> file.original() != null && file.has(state.key()))
+                        .flatMap(file -> original.filter(now -> !now.equals(file.original())))
+                        .isPresent()
+                && !state.sealed()
+                && state.doubt().isEmpty()
+                && member.ledger().version() >= KnownVersions.firstWithUnconfirmedMarks();
     }
 
     private static Optional<SignedHeights> read(Path home) {
@@ -45,11 +76,11 @@ final class SignedHeightsFile {
     }
 
     /**
-     * Whether the ledger knows less than the file, so that {@code data/} is an older copy: then the key signs nothing
-     * until its mark is raised.
+     * Whether {@code data/} may be an older copy: then the key signs nothing until its mark is raised.
      */
     boolean isAheadOfLedger(KeyId key) {
-        return beyond(member.ledger().key(key)).isPresent();
+        Optional<KeyState> state = member.ledger().key(key);
+        return beyond(state).isPresent() || state.filter(this::isBelievedFromACopy).isPresent();
     }
 
     private OptionalLong beyond(Optional<KeyState> state) {
@@ -67,7 +98,11 @@ final class SignedHeightsFile {
 
     private void raise(KeyState state) {
         OptionalLong height = beyond(Optional.of(state));
-        if (height.isEmpty() || !member.leadership().ready()) {
+        if (!member.leadership().ready()) {
+            return;
+        }
+        if (height.isEmpty()) {
+            doubtIfCopied(state);
             return;
         }
         LOG.error(
@@ -78,6 +113,21 @@ final class SignedHeightsFile {
                 height.getAsLong());
         member.submit(new Command.Raise(
                 state.key(), new Enrolment.Floor(HeightRoundStep.endOf(height.getAsLong()), Optional.empty())));
+    }
+
+    /** A raise puts the mark in doubt, however small it is. */
+    private void doubtIfCopied(KeyState state) {
+        if (!isBelievedFromACopy(state)) {
+            return;
+        }
+        LOG.warn(
+                "this home was copied or restored, so the key of chain {} may have signed above its mark {}. It signs"
+                        + " again once the chain has confirmed where it is",
+                state.key().chainId(),
+                state.mark());
+        HeightRoundStep end = HeightRoundStep.endOf(state.mark().height());
+        HeightRoundStep above = end.equals(state.mark()) ? HeightRoundStep.endOf(end.height() + 1) : end;
+        member.submit(new Command.Raise(state.key(), new Enrolment.Floor(above, Optional.empty())));
     }
 
     /** Writes the file if the keys have got further than it says. The thread that stops the member calls it, too. */
@@ -91,11 +141,17 @@ final class SignedHeightsFile {
                 raise(state);
             }
             SignedHeights before = written.isPresent() ? written.get() : SignedHeights.in(home);
-            Optional<SignedHeights> next = before.with(member.ledger().keys());
-            if (next.isPresent()) {
-                next.get().write(home);
+            written = Optional.of(before);
+            List<KeyState> keys = member.ledger().keys();
+            SignedHeights next = before.with(keys).orElse(before);
+            // A copy becomes the original only when the ledger itself remembers the doubt.
+            if (!next.keys().isEmpty() && original.isPresent() && keys.stream().noneMatch(this::isBelievedFromACopy)) {
+                next = next.withOriginal(original.get());
             }
-            written = next.or(() -> Optional.of(before));
+            if (!next.equals(before)) {
+                next.write(home);
+            }
+            written = Optional.of(next);
             failure = null;
         } catch (IOException e) {
             String now = SignedHeights.FILE + " cannot be kept in " + home + ": " + e.getMessage()

@@ -364,6 +364,7 @@ public final class SignerNode implements AutoCloseable {
                                 proposals.warnings().stream(),
                                 share.warnings().stream(),
                                 revoked.warning().stream(),
+                                UpgradeCommands.warning(member).stream(),
                                 record.flatMap(SignedHeightsFile::warning).stream())
                         .flatMap(all -> all)
                         .toList(),

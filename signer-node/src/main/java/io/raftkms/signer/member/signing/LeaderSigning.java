@@ -459,7 +459,7 @@ public final class LeaderSigning {
                 case UNCONFIRMED ->
                     "the chain has not confirmed the high-water mark yet" + positions
                             + "; signing begins with the prevote that follows precommits for two blocks in a row; if the whole"
-                            + " chain stands: raftkms state raise --chain-waits";
+                            + " chain stands, and nobody has signed with the key at that height: raftkms state raise --chain-waits";
                 case GUESSED ->
                     "another vote was reserved here by a member that led before, and may have been signed" + positions
                             + "; the next vote is not affected; only if the whole chain waits for this one: raftkms state"

@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.signing;
 
+import java.io.FileNotFoundException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -421,7 +422,10 @@ final class Link implements ConnectionOwner {
             if (cause instanceof UnknownHostException) {
                 return "unknown host " + cause.getMessage();
             }
-            String text = String.valueOf(cause.getMessage());
+            if (cause instanceof FileNotFoundException) {
+                return "the node's socket does not exist";
+            }
+            String text = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
             return text.contains("Connection refused") ? "connection refused" : text;
         }
 

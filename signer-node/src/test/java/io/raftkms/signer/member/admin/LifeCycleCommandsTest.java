@@ -1,5 +1,7 @@
 package io.raftkms.signer.member.admin;
 
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.common.export.SealedFile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -115,6 +117,17 @@ class LifeCycleCommandsTest {
                 .hasMessageContaining(": another signer may have it. ")
                 .hasMessageContaining("newest state file");
         assertThat(ledger.importState(file(13, false)).join().mark().height()).isEqualTo(13);
+    }
+
+    @Test
+    void ownExportForTmkmsDoesNotOpenTheSeal() {
+        member.commit(new Command.Raise(KEY, new Enrolment.Floor(HeightRoundStep.endOf(100), Optional.empty())));
+        member.commit(new Command.Seal(KEY));
+        byte[] exported = SealedFile.of(member.ledger().key(KEY).orElseThrow()).tmkms();
+
+        assertThatThrownBy(ledger.importState(new ImportRequest("chain-1", null, exported, false, false, false))::join)
+                .hasMessageContaining("the key is sealed at ");
+        assertThat(member.ledger().key(KEY)).get().matches(KeyState::sealed);
     }
 
     @Test

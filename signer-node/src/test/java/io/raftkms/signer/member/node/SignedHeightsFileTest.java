@@ -1,5 +1,9 @@
 package io.raftkms.signer.member.node;
 
+import io.raftkms.consensus.rule.Doubt;
+import io.raftkms.consensus.rule.KnownVersions;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,6 +58,29 @@ class SignedHeightsFileTest {
 
         assertThat(record.isAheadOfLedger(KEY)).isFalse();
         assertThat(older.ledger().key(KEY).orElseThrow().mark()).isEqualTo(HeightRoundStep.endOf(1100));
+    }
+
+    @Test
+    void markOfARestoredHomeIsInDoubtButNotThatOfARestartedOne() throws Exception {
+        Path identity = Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
+        FakeMember member = signedUpTo(1000);
+        member.lead(1);
+        member.commitAtOnce();
+        // The ledger believes the marks of keys that have signed when it gets the rule.
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithUnconfirmedMarks()));
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt()).isEmpty();
+        new SignedHeightsFile(member, home).check();
+        Files.setPosixFilePermissions(identity, PosixFilePermissions.fromString("r--------"));
+        assertThat(new SignedHeightsFile(member, home).isAheadOfLedger(KEY)).isFalse();
+
+        Path copy = Files.copy(identity, home.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.move(copy, identity, StandardCopyOption.REPLACE_EXISTING);
+        SignedHeightsFile restored = new SignedHeightsFile(member, home);
+        assertThat(restored.isAheadOfLedger(KEY)).isTrue();
+        restored.check();
+
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust()).isEqualTo(Doubt.Trust.NONE);
+        assertThat(restored.isAheadOfLedger(KEY)).isFalse();
     }
 
     @Test

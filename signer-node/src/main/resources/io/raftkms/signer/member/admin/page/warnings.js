@@ -33,7 +33,7 @@ function ofMember(member) {
     return [
       {
         what: `${on} does not answer.`,
-        help: `Start it on its host with raftkms start -c FILE, or check the network to ${member.address}.`,
+        help: `Start it on its host (systemctl start raftkms, or raftkms start -c FILE as its user), or check the network to ${member.address}.`,
       },
     ];
   }
