@@ -1,0 +1,84 @@
+package io.raftkms.protocol.noise;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.secretconnection.IdentityKey;
+import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
+import java.math.BigInteger;
+import java.util.Arrays;
+import java.util.Optional;
+import org.bouncycastle.util.BigIntegers;
+
+/**
+ * Identifies one end of a {@code noise://} link. libp2p's peer id of an Ed25519 key is the key itself behind six fixed
+ * bytes, in base58: 52 characters that begin with {@code 12D3KooW}. {@code toString()} gives this text.
+ *
+ * @param publicKey the Ed25519 identity key, 32 bytes
+ */
+public record PeerId(ByteString publicKey) {
+    private static final String DIGITS = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
+    private static final BigInteger BASE = BigInteger.valueOf(DIGITS.length());
+    private static final int CHARACTERS = 52;
+    /** The start of a multihash of 36 bytes that are not hashed. */
+    private static final ByteString MULTIHASH = ByteString.fromHex("0024");
+    /** The start of libp2p's protobuf of a key: type 1, and 32 bytes. libp2p allows only this one encoding. */
+    private static final ByteString ED25519 = ByteString.fromHex("08011220");
+
+    public PeerId {
+        if (publicKey.size() != IdentityKey.PUBLIC_KEY_BYTES) {
+            throw new IllegalArgumentException(
+                    "an identity key has " + IdentityKey.PUBLIC_KEY_BYTES + " bytes, not " + publicKey.size());
+        }
+    }
+
+    public static PeerId of(IdentityKey identity) {
+        return new PeerId(ByteString.copyFrom(identity.publicKey()));
+    }
+
+    /** Reads libp2p's protobuf of a key; empty if it is no Ed25519 key. */
+    static Optional<PeerId> ofEncodedKey(ByteString encoded) {
+        return encoded.startsWith(ED25519) && encoded.size() == ED25519.size() + IdentityKey.PUBLIC_KEY_BYTES
+                ? Optional.of(new PeerId(encoded.substring(ED25519.size())))
+                : Optional.empty();
+    }
+
+    ByteString encodedKey() {
+        return ED25519.concat(publicKey);
+    }
+
+    /** Reads a peer id; empty if the text is none, or that of a key of another type. */
+    public static Optional<PeerId> parse(String text) {
+        if (text.length() != CHARACTERS || !text.chars().allMatch(digit -> DIGITS.indexOf(digit) >= 0)) {
+            return Optional.empty();
+        }
+        BigInteger number = BigInteger.ZERO;
+        for (int i = 0; i < CHARACTERS; i++) {
+            number = number.multiply(BASE).add(BigInteger.valueOf(DIGITS.indexOf(text.charAt(i))));
+        }
+        byte[] bytes = BigIntegers.asUnsignedByteArray(number);
+        int keyAt = bytes.length - IdentityKey.PUBLIC_KEY_BYTES;
+        if (keyAt < 0) {
+            return Optional.empty();
+        }
+        PeerId id = new PeerId(ByteString.copyFrom(Arrays.copyOfRange(bytes, keyAt, bytes.length)));
+        // The text comes out the same only if the bytes before the key are the fixed ones.
+        return Optional.of(id).filter(read -> read.toString().equals(text));
+    }
+
+    /** The id under which the same key is known in CometBFT's P2P network, and in the log of its node. */
+    public NodeId nodeId() {
+        return NodeId.of(publicKey.toByteArray());
+    }
+
+    @Override
+    public String toString() {
+        StringBuilder text = new StringBuilder();
+        BigInteger rest = new BigInteger(1, MULTIHASH.concat(encodedKey()).toByteArray());
+        while (rest.signum() > 0) {
+            BigInteger[] divided = rest.divideAndRemainder(BASE);
+            text.append(DIGITS.charAt(divided[1].intValue()));
+            rest = divided[0];
+        }
+        // Base58 writes the leading zero byte as its first digit.
+        return text.append(DIGITS.charAt(0)).reverse().toString();
+    }
+}
