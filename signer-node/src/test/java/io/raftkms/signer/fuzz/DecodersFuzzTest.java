@@ -28,6 +28,16 @@ class DecodersFuzzTest {
     }
 
     @FuzzTest
+    void noise(byte[] input) {
+        check("noise", input);
+    }
+
+    @FuzzTest
+    void noiseIdentity(byte[] input) {
+        check("noiseIdentity", input);
+    }
+
+    @FuzzTest
     void frames(byte[] input) {
         check("frames", input);
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.fuzz;
 
+import io.raftkms.protocol.noise.NoiseDoor;
 import io.raftkms.protocol.privval.Delimited.DelimitedReader;
 import io.raftkms.protocol.privval.Delimited.MessageLengthException;
 import io.raftkms.protocol.privval.Envelope.UndecodableMessageException;
@@ -37,6 +38,18 @@ final class ValidatorNodeDecoders {
                         socket + ", frames of any content",
                         HandshakeDoor::frames,
                         "protocol.secretconnection.Frames"),
+                Decoder.of(
+                        "noise",
+                        socket + " on `noise://`",
+                        NoiseDoor::fromSocket,
+                        "protocol.noise.NoiseConnection",
+                        "protocol.noise.XxHandshake"),
+                Decoder.of(
+                        "noiseIdentity",
+                        socket + " on `noise://`, sealed with the right keys",
+                        NoiseDoor::identity,
+                        "protocol.noise.NoiseConnection",
+                        "protocol.noise.PeerId"),
                 Decoder.of(
                         "frames",
                         inside,

@@ -2,6 +2,8 @@ package io.raftkms.signer.command.cli;
 
 import io.raftkms.signer.command.cli.ConfigCommand.ConfigCheckCommand;
 import io.raftkms.signer.command.cli.ConfigCommand.ConfigShowCommand;
+import io.raftkms.signer.command.home.NoiseIdentities;
+import io.raftkms.signer.command.home.NoiseIdentities.Admission;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.ConfigurationFile;
 import io.raftkms.signer.common.config.ConfigurationListing;
@@ -33,7 +35,8 @@ final class ConfigCommand extends CommandGroup {
             description = {
                 "Check a raftkms.toml or tmkms.toml.",
                 "Shows all errors at once, each with line, column and a suggestion. Then checks the key and TLS files that"
-                        + " it names, as a start does: missing, unreadable, open to others, damaged."
+                        + " it names, as a start does: missing, unreadable, open to others, damaged.",
+                "For a noise:// address it shows this member's peer id, and the line that the node needs."
             },
             exitCodeList = {
                 "0:the file can be used",
@@ -56,7 +59,8 @@ final class ConfigCommand extends CommandGroup {
         }
 
         /** What {@code --json} prints. */
-        record Result(String file, boolean valid, List<Finding> problems, List<Finding> notices) {}
+        record Result(
+                String file, boolean valid, List<Finding> problems, List<Finding> notices, List<Admission> noise) {}
 
         /** One problem or notice. For one about another file, line and column are 0. */
         record Finding(String code, int line, int column, String text) {
@@ -74,7 +78,8 @@ final class ConfigCommand extends CommandGroup {
                         .map(one -> Finding.of(MessageCode.of(one.fault()).code(), one.spot(), one.text()))
                         .toList();
                 return refuse(
-                        Failure.of(file, invalid.problems()), new Result(file.toString(), false, problems, List.of()));
+                        Failure.of(file, invalid.problems()),
+                        new Result(file.toString(), false, problems, List.of(), List.of()));
             }
             ConfigurationReading.Valid valid = (ConfigurationReading.Valid) reading;
             ConfiguredFiles.Findings found = new ConfiguredFiles(valid.configuration(), environment.clock()).check();
@@ -88,12 +93,14 @@ final class ConfigCommand extends CommandGroup {
                     Stream.concat(
                                     notices.stream().map(one -> Finding.of("", one.spot(), one.text())),
                                     found.warnings().stream().map(text -> new Finding("", 0, 0, text)))
-                            .toList());
+                            .toList(),
+                    NoiseIdentities.admissions(valid.configuration()));
             if (!checked.valid()) {
                 return refuse(found.faults(), checked);
             }
             result.print(checked, out -> {
                 out.println(file + " is valid: " + summary(valid.configuration()));
+                checked.noise().forEach(admission -> out.println(admission.text()));
                 notices.forEach(notice -> out.println(ConfigurationOption.text(file, notice)));
                 found.warnings()
                         .forEach(text ->

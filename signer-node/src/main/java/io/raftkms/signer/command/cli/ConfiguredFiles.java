@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.Identity;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.signer.command.home.NoiseIdentities;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.KeySettings;
@@ -155,7 +156,9 @@ final class ConfiguredFiles {
 
     private void readIdentity(Path file) {
         try {
-            new IdentityKeyFile(secrets).read(file).destroy();
+            IdentityKeyFile identities = new IdentityKeyFile(secrets);
+            (NoiseIdentities.files(configuration).contains(file) ? identities.readShared(file) : identities.read(file))
+                    .destroy();
         } catch (KeyFaultException e) {
             faults.add(Failure.of(e));
         }

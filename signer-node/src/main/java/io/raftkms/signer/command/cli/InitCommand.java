@@ -1,9 +1,12 @@
 package io.raftkms.signer.command.cli;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.signer.command.cli.MemberArgument.MemberPlans;
 import io.raftkms.signer.command.home.HomeLayout;
 import io.raftkms.signer.command.home.NewConfiguration.Network;
+import io.raftkms.signer.command.home.NoiseIdentities;
+import io.raftkms.signer.command.home.NoiseIdentities.Admission;
 import io.raftkms.signer.command.home.SingleMemberHome;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.Configuration;
@@ -69,8 +72,20 @@ final class InitCommand extends BaseCommand {
         super(environment);
     }
 
-    /** What {@code --json} prints. */
-    record Result(String home, String configuration, String clusterId, String member, List<String> written) {}
+    /**
+     * What {@code --json} prints.
+     *
+     * @param peerIds of the home's identity keys, under which a node on {@code noise://} admits the member
+     * @param noise what each such node of the configuration needs
+     */
+    record Result(
+            String home,
+            String configuration,
+            String clusterId,
+            String member,
+            List<String> written,
+            List<String> peerIds,
+            List<Admission> noise) {}
 
     @Override
     public Integer call() {
@@ -90,10 +105,11 @@ final class InitCommand extends BaseCommand {
         environment.random().nextBytes(suffix);
         String clusterId = ClusterSettings.PREFIX_OF_ONE + HexFormat.of().formatHex(suffix);
         MemberId id = MemberPlans.newId(MEMBER_NAME, environment.random());
-        requireOwnIdentities(existing.orElseGet(() -> ConfigurationOption.valid(
+        Configuration configuration = existing.orElseGet(() -> ConfigurationOption.valid(
                         home.resolve(HomeLayout.CONFIGURATION),
                         SingleMemberHome.configuration(home, clusterId, id, networks))
-                .configuration()));
+                .configuration());
+        requireOwnIdentities(configuration);
         List<Path> written = write(home, clusterId, id, networks, existing.isPresent());
         Path file = existing.map(Configuration::file).orElse(home.resolve(HomeLayout.CONFIGURATION));
         Result made = new Result(
@@ -101,7 +117,12 @@ final class InitCommand extends BaseCommand {
                 file.toString(),
                 clusterId,
                 id.name(),
-                written.stream().map(Path::toString).toList());
+                written.stream().map(Path::toString).toList(),
+                configuration.identityFiles().stream()
+                        .flatMap(key -> NoiseIdentities.peerId(key).stream())
+                        .map(PeerId::toString)
+                        .toList(),
+                NoiseIdentities.admissions(configuration));
         boolean signed = hasSigned(home);
         result.print(made, out -> print(made, existing.isEmpty(), signed, out));
         return ExitCode.OK.code();
@@ -180,6 +201,10 @@ final class InitCommand extends BaseCommand {
         if (!newConfiguration) {
             out.println("Kept:    " + file);
         }
+        if (made.noise().isEmpty()) {
+            made.peerIds().forEach(id -> out.println("Peer id: " + id + " (only a node on noise:// needs it)"));
+        }
+        made.noise().forEach(admission -> out.println(admission.text()));
         out.println("Next:");
         if (newConfiguration) {
             out.println("  edit " + file + ": addr of each [[validator]]");

@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.Section.Key;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
 /**
  * One validator node, {@code [[validator]]}, as in tmkms.toml.
  *
- * @param secretKey absolute path of the identity key for the Secret Connection to the node; used for TCP only
+ * @param secretKey absolute path of the identity key for the encrypted connection to the node; not used for a unix socket
  * @param key name of the consensus key that signs for the node, if the configuration names one
  * @param maxHeight the last height that is signed for the node
  */
@@ -28,8 +29,9 @@ public record ValidatorSettings(
             "addr",
             ValueTypes.matching("`" + ValidatorAddress.FORM + "`", "(?s).{1,4200}")
                     .then("`" + ValidatorAddress.FORM + "`", ValidatorSettings::readAddress, Object::toString),
-            "The node's `priv_validator_laddr`, as this member reaches it. `id@` pins the node's id, but stock nodes"
-                    + " choose a new id at every start.");
+            "The node's `priv_validator_laddr`, as this member reaches it. `id@` pins the node's id. On"
+                    + " `tcp://`, stock nodes choose a new id at every start. On `noise://` (CometBFT v0.40) the pin is"
+                    + " required: the node's peer id, or its node id of 40 hex digits.");
     static final Key<String> CHAIN_ID =
             Key.required("chain_id", ChainSettings.CHAIN_ID, "Which `[[chain]]` the node is on.");
     static final Key<Path> SECRET_KEY = Key.optional(
@@ -37,7 +39,7 @@ public record ValidatorSettings(
             ValueTypes.path(),
             Path.of("secrets/kms-identity.key"),
             "Identity key of the encrypted connection over TCP: base64 of 32 bytes, as `init` writes it. Not a consensus"
-                    + " key.");
+                    + " key. For `noise://`, all members need the same one.");
     static final Key<String> KEY = Key.unset(
             "key",
             ValueTypes.matching("name of a key, or path of a key file", "[^\\x00]{1,4096}"),
@@ -104,17 +106,47 @@ public record ValidatorSettings(
     /** Where a validator node listens for its signer. {@code toString()} is the form of the configuration file. */
     public sealed interface ValidatorAddress {
         /**
-         * Over TCP, with Secret Connection.
+         * Over TCP: with Secret Connection for {@code tcp://}, or with Noise for {@code noise://}.
          *
-         * @param pin node id that the node must prove. Stock nodes create a new identity for this listener at every start,
-         *     so a pin is valid only until the next start
+         * @param pin node id that the node must prove. On {@code tcp://}, stock nodes create a new identity at every
+         *     start, so a pin is valid only until the next start. On {@code noise://} they keep it, and there is always a pin
          * @param host name or IP address; an IPv6 address without its brackets
          * @param port 1 to 65535
+         * @param noisePin for {@code noise://}, the pin as it is written: a peer id, or the node id of the same key
          */
-        record Tcp(Optional<NodeId> pin, String host, int port) implements ValidatorAddress {
+        record Tcp(Optional<NodeId> pin, String host, int port, Optional<String> noisePin) implements ValidatorAddress {
+            public Tcp {
+                if (noisePin.isPresent() && (pin.isEmpty() || !pin.equals(readNoisePin(noisePin.get())))) {
+                    throw new IllegalArgumentException(noisePin.get() + " is not the pin " + pin);
+                }
+            }
+
+            /** A {@code tcp://} address. */
+            public Tcp(Optional<NodeId> pin, String host, int port) {
+                this(pin, host, port, Optional.empty());
+            }
+
+            @Override
+            public boolean isNoise() {
+                return noisePin.isPresent();
+            }
+
+            /**
+             * The line of config.toml with which a node at this address admits a signer over Noise. A node listens only
+             * on an IP address without a zone; in the place of a name, the line has every address of the node's host.
+             */
+            public String listenLine(PeerId signer) {
+                String listens = SocketAddressText.isLiteral(host) && !host.contains("%")
+                        ? host
+                        : SocketAddressText.isLoopback(host) ? "127.0.0.1" : "0.0.0.0";
+                return "priv_validator_laddr = \"" + NOISE + signer + "@" + new SocketAddressText(listens, port) + "\"";
+            }
+
             @Override
             public String toString() {
-                return "tcp://" + pin.map(id -> id + "@").orElse("") + new SocketAddressText(host, port);
+                String start = noisePin.map(id -> NOISE + id + "@")
+                        .orElse("tcp://" + pin.map(id -> id + "@").orElse(""));
+                return start + new SocketAddressText(host, port);
             }
         }
 
@@ -127,17 +159,34 @@ public record ValidatorSettings(
         }
 
         /** The form of an address, for messages. */
-        String FORM = "tcp://[id@]host:port or unix://path";
+        String FORM = "tcp://[id@]host:port, noise://id@host:port or unix://path";
+
+        String NOISE = "noise://";
+
+        /** Whether this is a {@code noise://} address. */
+        default boolean isNoise() {
+            return false;
+        }
 
         /** Why {@link #parse} does not accept a text as an address; this ends a sentence about the text. */
         static String refusal(String text) {
+            if (text.startsWith(NOISE)) {
+                int at = text.indexOf('@');
+                if (at >= 0 && readNoisePin(text.substring(NOISE.length(), at)).isPresent()) {
+                    return SocketAddressText.refusal(
+                            text, NOISE + "id@host:port", NOISE + "12D3KooW...@10.0.0.5:26658");
+                }
+                return "lacks the node's id in noise://id@host:port. Give what \"cometbft show-node-id --libp2p\" prints"
+                        + " on the node (12D3KooW and 44 more characters; its node_key.json must be Ed25519), or the 40"
+                        + " hex digits of \"P2P Node ID\" in its log";
+            }
             Matcher scheme =
                     Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);
             if (!scheme.matches() || List.of("tcp://", "unix://").contains(scheme.group(1))) {
                 return SocketAddressText.refusal(text, FORM, "tcp://10.0.0.5:26658");
             }
-            return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp:// or unix://"
-                    + " (priv_validator_laddr), and give that address as " + FORM;
+            return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp://,"
+                    + " noise:// or unix:// (priv_validator_laddr), and give that address as " + FORM;
         }
 
         /**
@@ -150,6 +199,9 @@ public record ValidatorSettings(
             if (text.startsWith("unix://")) {
                 return unix(text.substring("unix://".length()), home);
             }
+            if (text.startsWith(NOISE)) {
+                return noise(text.substring(NOISE.length()));
+            }
             String rest = text.startsWith("tcp://") ? text.substring("tcp://".length()) : text;
             Matcher matcher = Pattern.compile("(?:([0-9A-Fa-f]{40})@)?([^@/]+)").matcher(rest);
             if (!matcher.matches()) {
@@ -159,6 +211,24 @@ public record ValidatorSettings(
             return SocketAddressText.parse(matcher.group(2))
                     .filter(address -> address.port() > 0)
                     .map(address -> new Tcp(pin, address.host(), address.port()));
+        }
+
+        private static Optional<ValidatorAddress> noise(String text) {
+            String[] parts = text.split("@", 2);
+            Optional<NodeId> pin = readNoisePin(parts[0]);
+            if (parts.length < 2 || pin.isEmpty()) {
+                return Optional.empty();
+            }
+            return SocketAddressText.parse(parts[1])
+                    .filter(address -> address.port() > 0)
+                    .map(address -> new Tcp(pin, address.host(), address.port(), Optional.of(parts[0])));
+        }
+
+        /** A node id is a hash of the key in the peer id, so either pins that key. */
+        private static Optional<NodeId> readNoisePin(String text) {
+            return text.matches("[0-9A-Fa-f]{40}")
+                    ? Optional.of(NodeId.parse(text))
+                    : PeerId.parse(text).map(PeerId::nodeId);
         }
 
         private static Optional<ValidatorAddress> unix(String path, Path home) {

@@ -27,6 +27,24 @@ public final class IdentityKeyFile {
         }
     }
 
+    /** As {@link #read}, for a {@code noise://} link. A new key is no remedy there: the node would not admit it. */
+    public SecretSeed readShared(Path file) throws KeyFaultException {
+        try {
+            return files.read(file, FileKind.IDENTITY_KEY, IdentityKeyText::parse);
+        } catch (KeyFaultException e) {
+            throw switch (e.fault()) {
+                case KEY_FILE_MISSING, KEY_FILE_DAMAGED, KEY_TYPE_UNSUPPORTED ->
+                    new KeyFaultException(
+                            e.fault(),
+                            e.getMessage() + ". A node on noise:// admits one identity key, which all members share",
+                            "Copy the file from another member. If no member has one, make it once, and give the node"
+                                    + " the line that \"raftkms config check\" then prints: raftkms softsign keygen "
+                                    + file);
+                default -> e;
+            };
+        }
+    }
+
     /** As {@link #read}, but does not check who else may read the file. For comparing the key with other keys. */
     public SecretSeed readUnchecked(Path file) throws KeyFaultException {
         return files.readUnchecked(file, FileKind.IDENTITY_KEY, IdentityKeyText::parse);

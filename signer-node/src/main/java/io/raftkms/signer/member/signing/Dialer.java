@@ -4,6 +4,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -19,6 +20,7 @@ import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.raftkms.protocol.secretconnection.EphemeralKey;
+import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.secretconnection.SecretConnection;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
@@ -91,9 +93,7 @@ final class Dialer {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (settings.address() instanceof ValidatorAddress.Tcp tcp) {
-                            SecretConnection connection = new SecretConnection(
-                                    settings.identity().orElseThrow(), EphemeralKey.generate(random));
-                            channel.pipeline().addLast(new HandshakeHandler(connection, tcp.pin()));
+                            channel.pipeline().addLast(encryption(tcp));
                         }
                         channel.pipeline().addLast(requests.codec()).addLast(requests);
                     }
@@ -111,6 +111,13 @@ final class Dialer {
                             return connect(bootstrap, new InetSocketAddress(next(addresses), tcp.port()));
                         },
                         loop);
+    }
+
+    private ChannelHandler encryption(ValidatorAddress.Tcp address) {
+        IdentityKey identity = settings.identity().orElseThrow();
+        return address.isNoise()
+                ? new NoiseHandler(address, identity, random)
+                : new HandshakeHandler(new SecretConnection(identity, EphemeralKey.generate(random)), address.pin());
     }
 
     /**

@@ -58,10 +58,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
         byte[] received = readAndRelease((ByteBuf) message);
         if (!begun) {
             begun = true;
-            if (text(received).startsWith("HTTP/")) {
-                throw new ViolationException(
-                        "an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
-            }
+            requireNoHttp(received);
             ctx.fireUserEventTriggered(new Begun());
         }
         Inbound inbound;
@@ -98,7 +95,13 @@ final class HandshakeHandler extends ChannelDuplexHandler {
         }
     }
 
-    private static String text(byte[] bytes) {
+    static void requireNoHttp(byte[] firstBytes) throws ViolationException {
+        if (text(firstBytes).startsWith("HTTP/")) {
+            throw new ViolationException("an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
+        }
+    }
+
+    static String text(byte[] bytes) {
         return new String(bytes, StandardCharsets.ISO_8859_1);
     }
 
@@ -110,6 +113,15 @@ final class HandshakeHandler extends ChannelDuplexHandler {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         connection.destroy();
+        if (!begun) {
+            // A node on noise:// takes our first bytes for the length of a long message, waits for it, and gives up.
+            // A node that stops resets the connections in its queue instead, and the reason of that reset came first.
+            ctx.fireExceptionCaught(new ViolationException(
+                    CloseReason.PEER_CLOSED,
+                    "the validator node closed the connection without a handshake; if its priv_validator_laddr is"
+                            + " noise://, addr must be noise://NODE-ID@host:port",
+                    null));
+        }
         ctx.fireChannelInactive();
     }
 

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  *
  * @param name name of the validator node in logs; its address, unless the operator chose a name
  * @param maxHeight highest height that is signed over this link, if limited ({@code max_height}, as in tmkms)
- * @param identity this member's identity key for the Secret Connection; needed for TCP only
+ * @param identity this member's identity key for Secret Connection or Noise; needed for TCP only
  * @param rawBytes whether the node may ask for signatures over Celestia's raw bytes
  */
 public record LinkSettings(
@@ -44,7 +44,7 @@ public record LinkSettings(
             throws KeyFaultException {
         Optional<IdentityKey> identity = Optional.empty();
         if (validator.address() instanceof ValidatorAddress.Tcp) {
-            try (SecretSeed seed = identities.read(validator.secretKey())) {
+            try (SecretSeed seed = validator.address().isNoise() ? identities.readShared(validator.secretKey()) : identities.read(validator.secretKey())) {
                 identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
             }
         }

@@ -40,7 +40,7 @@ public record LinkStatus(
     public enum LinkState {
         /** There is no connection: the link is dialing, or will dial after the redial pause. */
         DIALING,
-        /** The node has accepted the connection from its queue; the Secret Connection is not complete yet. */
+        /** The node has accepted the connection from its queue; the handshake is not complete yet. */
         HANDSHAKE,
         /**
          * Connected and silent: the connection is in the node's accept queue, or the node keeps it in reserve. This is

@@ -65,7 +65,7 @@ class ConfigCheckCommandTest {
     }
 
     @Test
-    void namesAnAddressOfANodeWithNoiseAsNotSupported() throws IOException {
+    void tellsWhereToFindThePinThatANoiseAddressLacks() throws IOException {
         Files.writeString(
                 home.resolve("r.toml"),
                 "[[chain]]\nid = \"c\"\n[[validator]]\nchain_id = \"c\"\naddr = \"noise://10.0.0.5:26658\"\n");
@@ -73,7 +73,7 @@ class ConfigCheckCommandTest {
         CommandRun run = CommandRun.in(home, "config", "check", "r.toml");
 
         assertThat(run.exitCode()).isEqualTo(10);
-        assertThat(run.err()).contains("RK-1008 ", "noise:// is not supported", "tcp://[id@]host:port");
+        assertThat(run.err()).contains("RK-1008 ", "lacks the node's id", "cometbft show-node-id --libp2p");
     }
 
     @Test
