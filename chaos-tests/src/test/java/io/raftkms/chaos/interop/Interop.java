@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Runs all trials one after the other and prints a table at the end: {@code Interop --nodes CACHE [--dialects] [--jdk25
@@ -106,6 +108,7 @@ public final class Interop {
             trials.add(new Trial(release, Trial.Link.RELAY, release.extensions().isPresent(), program));
         }
         trials.add(new Trial(NodeRelease.onePerLine().get(1), Trial.Link.HANDOVER, false, program));
+        trials.add(new Trial(NodeRelease.V0_40, Trial.Link.NOISE, true, program));
         trials.add(new Trial(NodeRelease.V0_40, link, true, program, "ml_dsa_65"));
         trials.add(new Trial(NodeRelease.WITH_BLS, link, true, program, "bls12_381"));
         if (options.containsKey("--jdk25")) {
@@ -212,6 +215,8 @@ public final class Interop {
             HANDOVER,
             /** Three members over Secret Connection. */
             TCP,
+            /** Three members with one identity over Noise; the member that is killed is the one with the link. */
+            NOISE,
             /** Three members over unix sockets, through a recording relay. */
             RELAY
         }
@@ -291,7 +296,7 @@ public final class Interop {
                     directory.resolve("node"),
                     CHAIN_ID,
                     switch (trial.link()) {
-                        case KEY_FILE, HANDOVER -> "";
+                        case KEY_FILE, HANDOVER, NOISE -> "";
                         case TCP -> "tcp://127.0.0.1:" + port;
                         case RELAY -> "unix://" + directory.resolve("node.sock");
                     },
@@ -304,6 +309,7 @@ public final class Interop {
                 case KEY_FILE -> alone(home, chain);
                 case HANDOVER -> handedOver(home, chain, "tcp://127.0.0.1:" + port);
                 case TCP -> withCluster(home, chain, "tcp://127.0.0.1:" + port);
+                case NOISE -> withCluster(home, chain, "noise://" + home.peerId() + "@127.0.0.1:" + port);
                 case RELAY -> throughRelay(home, chain);
             };
         }
@@ -341,15 +347,19 @@ public final class Interop {
             TestCluster cluster =
                     opened(TestCluster.create(trial.signers(), directory, CHAIN_ID, List.of(address), key.file()));
             try {
+                boolean noise = trial.link() == Trial.Link.NOISE;
+                if (noise) {
+                    home.signBy(listenAddress(cluster.members().get(0)));
+                }
                 cluster.start();
                 cluster.enrolNewChain();
                 chain.start();
                 chain.awaitHeight(KILL_AFTER, MINUTE);
-                Member leader = cluster.awaitLeader();
+                Member killed = noise ? cluster.awaitLinkHolder(GOES_ON) : cluster.awaitLeader();
                 long killedAt = chain.height() + 1;
-                leader.process().kill9();
+                killed.process().kill9();
                 chain.awaitHeight(killedAt + 3, GOES_ON);
-                leader.start();
+                killed.start();
                 chain.awaitHeight(Math.max(BLOCKS, killedAt + 15) + 1, MINUTE);
                 cluster.awaitReady(GOES_ON);
                 return chain.audit(key.publicKey(), chain.height() - 1, killedAt);
@@ -357,6 +367,17 @@ public final class Interop {
                 cluster.dump(failures);
                 throw failed;
             }
+        }
+
+        /** The priv_validator_laddr that admits a member over Noise, as {@code config check} tells it to an operator. */
+        private String listenAddress(Member member) throws IOException, InterruptedException {
+            String said = trial.signers()
+                    .mustRun(MINUTE, "config", "check", member.configuration().toString());
+            Matcher line = Pattern.compile("priv_validator_laddr = \"(.+)\"").matcher(said);
+            if (!line.find()) {
+                throw new IllegalStateException("config check names no priv_validator_laddr:\n" + said);
+            }
+            return line.group(1);
         }
 
         private TrialResult throughRelay(NodeHome home, Chain chain)

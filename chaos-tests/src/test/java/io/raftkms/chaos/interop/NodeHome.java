@@ -104,6 +104,18 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
         configure(Map.of("priv_validator_laddr", "\"" + address + "\""));
     }
 
+    /** The id that the node proves on a {@code noise://} address; v0.40 and later. */
+    String peerId() throws IOException, InterruptedException {
+        Path output = directory.resolveSibling("node-id.log");
+        List<String> command = List.of(binary.toString(), "show-node-id", "--libp2p", "--home", directory.toString());
+        try (ChildProcess show = ChildProcess.start("show-node-id", command, output)) {
+            if (show.awaitExit(INIT) != 0) {
+                throw new IllegalStateException(command + " failed:\n" + show.logTail(20));
+            }
+        }
+        return Files.readString(output).strip();
+    }
+
     Path stateFile() {
         return directory.resolve("data/priv_validator_state.json");
     }
