@@ -259,6 +259,7 @@ final class BenchCommand extends NodeCommand {
         if (given.size() != 1
                 || first.isEmpty()
                 || !(first.get() instanceof ValidatorAddress.Tcp tcp)
+                || tcp.isNoise()
                 || tcp.port() + nodes - 1 > LAST_PORT) {
             return Optional.empty();
         }

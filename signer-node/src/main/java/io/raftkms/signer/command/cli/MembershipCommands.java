@@ -7,6 +7,7 @@ import io.raftkms.signer.command.home.AuthorityDirectory;
 import io.raftkms.signer.command.home.AuthorityDirectory.UnusableMaterialException;
 import io.raftkms.signer.command.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.command.home.JoiningHome;
+import io.raftkms.signer.command.home.NoiseIdentities;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.SocketAddressText;
@@ -122,9 +123,11 @@ final class MembershipCommands {
          * @param home path of the new member's home
          * @param member the member as the argument for the second command
          * @param missingKeys consensus keys that must be imported before the member starts
+         * @param missingIdentities identity keys for noise:// that must be copied from a member before it starts
          * @param next the command to run on a member of the cluster
          */
-        record Made(String home, String member, List<String> missingKeys, String next) {}
+        record Made(
+                String home, String member, List<String> missingKeys, List<String> missingIdentities, String next) {}
 
         /**
          * The first step. It runs where the CA's key is; no member has to run there.
@@ -159,6 +162,7 @@ final class MembershipCommands {
                     home.toString(),
                     member,
                     missing.stream().map(Path::toString).toList(),
+                    listener ? List.of() : NoiseIdentities.missing(like, home),
                     secondStep(member, "HOME/raftkms.toml"));
             result.print(made, out -> print(made, argument, out));
         }
@@ -190,6 +194,11 @@ final class MembershipCommands {
                 out.println(
                         "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
                                 + Text.shellWord(Path.of(made.home()).resolve(key)));
+            }
+            for (String key : made.missingIdentities()) {
+                out.println(
+                        "  " + step++ + ". Copy " + key
+                                + " of a member to the same place for the new one: a node on noise:// admits only this identity key.");
             }
             if (!SocketAddressText.isLoopback(argument.host())) {
                 out.println("  " + step++ + ". Copy it: scp -rp " + home + " "

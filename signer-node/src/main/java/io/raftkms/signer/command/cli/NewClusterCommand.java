@@ -9,6 +9,8 @@ import io.raftkms.signer.command.cli.MemberArgument.MemberPlans;
 import io.raftkms.signer.command.home.ClusterHomes;
 import io.raftkms.signer.command.home.ClusterHomes.ClusterPlan;
 import io.raftkms.signer.command.home.ClusterHomes.MemberPlan;
+import io.raftkms.signer.command.home.NoiseIdentities;
+import io.raftkms.signer.command.home.NoiseIdentities.Admission;
 import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.signer.common.key.KeyFaultException;
@@ -144,6 +146,7 @@ abstract class NewClusterCommand extends BaseCommand {
             require(
                     RelayIdentity.NAME.matcher(relay).matches(),
                     "--relay is 1-32 lower-case letters, digits and hyphens");
+            RelayCommands.requireNoNoise(this, validators);
             require(members.size() > 1, "--relay needs a cluster of several members");
             require(
                     members.stream().noneMatch(member -> member.startsWith(ClusterHomes.RELAY_DIRECTORY + "=")),
@@ -231,7 +234,12 @@ abstract class NewClusterCommand extends BaseCommand {
      */
     record NewClusterReport(ClusterPlan plan, Path directory, String fingerprint, boolean keyImported) {
         /** What {@code --json} prints. */
-        record Json(String clusterId, String directory, String caFingerprint, List<Member> members) {}
+        record Json(
+                String clusterId,
+                String directory,
+                String caFingerprint,
+                List<Member> members,
+                List<Admission> noise) {}
 
         /** A member of {@link Json}. */
         record Member(
@@ -248,7 +256,12 @@ abstract class NewClusterCommand extends BaseCommand {
                             member.peerPort(),
                             "127.0.0.1:" + member.httpPort()))
                     .toList();
-            return new Json(plan.clusterId(), directory.toString(), fingerprint, members);
+            return new Json(
+                    plan.clusterId(),
+                    directory.toString(),
+                    fingerprint,
+                    members,
+                    NoiseIdentities.admissions(plan, directory));
         }
 
         void print(PrintWriter out) {
@@ -278,6 +291,8 @@ abstract class NewClusterCommand extends BaseCommand {
             out.println();
             out.println("The CA key, " + ca.resolve("ca.key") + ", can create new members: keep " + ca
                     + " offline, never on a member.");
+            NoiseIdentities.admissions(plan, directory)
+                    .forEach(node -> out.println(System.lineSeparator() + node.text()));
         }
 
         private void printMember(PrintWriter out, MemberPlan member) {
@@ -330,7 +345,9 @@ abstract class NewClusterCommand extends BaseCommand {
                     + " priv_validator_laddr so that "
                     + (plan.relay().isPresent() ? "the relay reaches" : "the members reach") + " it at "
                     + String.join(", ", plan.validators())
-                    + ".");
+                    + (NoiseIdentities.admissions(plan, directory).isEmpty()
+                            ? "."
+                            : ". For noise://, take the line above: it has the members' peer id, not the node's."));
             out.println(
                     "  " + step + (plan.relay().isPresent() ? ". Start the relay, then the node." : ". Start the node.")
                             + " It exits if no signer connects within 3 s: let its service unit restart it.");

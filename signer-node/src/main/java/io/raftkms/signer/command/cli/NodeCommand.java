@@ -35,6 +35,7 @@ abstract class NodeCommand extends BaseCommand {
     /** Where a node listens, from an option with {@code tcp://HOST:PORT} or {@code unix://PATH}. */
     final SocketAddress listenAddress(String option, String given) {
         ValidatorAddress address = ValidatorAddress.parse(given, environment.directory())
+                .filter(parsed -> !parsed.isNoise())
                 .orElseThrow(() -> usage(option + " is tcp://HOST:PORT or unix://PATH, not " + given));
         if (address instanceof ValidatorAddress.Tcp tcp) {
             InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());

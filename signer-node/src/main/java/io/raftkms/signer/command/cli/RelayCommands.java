@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.command.cli.Program.RaftkmsCommand;
@@ -206,6 +207,7 @@ final class RelayCommands {
             String relay = nameOf(this, name);
             chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
             NewClusterCommand.requireValidators(this, validators);
+            requireNoNoise(this, validators);
             require(
                     chains.size() == 1 || chains.size() == validators.size(),
                     "give one --chain-id, or one for each --validator");
@@ -231,6 +233,12 @@ final class RelayCommands {
                     .orElseThrow(() ->
                             usage("--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
         }
+    }
+
+    static void requireNoNoise(BaseCommand command, List<String> validators) {
+        command.require(
+                validators.stream().noneMatch(address -> address.startsWith(ValidatorAddress.NOISE)),
+                "a relay runs on the node's host and needs no noise://; let the node listen on tcp://127.0.0.1:26658, or on unix://");
     }
 
     /** Prints what to do with the new home of a relay. */

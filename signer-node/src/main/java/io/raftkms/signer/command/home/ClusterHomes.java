@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.command.home.NewConfiguration.Derived;
 import io.raftkms.signer.command.home.NewFiles.StagedDirectory;
 import io.raftkms.signer.command.home.RelayHome.RelayPlan;
+import io.raftkms.signer.command.home.NoiseIdentities.SharedKeys;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.origin.HomeOrigin;
@@ -138,12 +139,17 @@ public final class ClusterHomes {
      */
     public String write(ClusterPlan plan, Optional<SecretSeed> key, Optional<HomeOrigin> origin, Path directory)
             throws IOException {
+        SharedKeys shared = new SharedKeys(Optional.empty(), random);
         SoftsignFormat format =
                 key.map(secret -> SoftsignKey.formatOf(secret.type())).orElse(SoftsignFormat.BASE64);
         return write(plan, origin, Optional.empty(), directory, (member, home) -> {
             NewFiles.writeReadable(
                     home.resolve(HomeLayout.CONFIGURATION), NewConfiguration.forNewCluster(plan, member, format));
-            HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);
+            if (NoiseIdentities.areNeeded(plan)) {
+                shared.write(Path.of(HomeLayout.CONNECTION_KEY), home);
+            } else {
+                HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);
+            }
             if (key.isPresent()) {
                 NewFiles.writeKey(home.resolve(plan.keyPath()), SoftsignKey.encode(key.get()));
             }
@@ -166,10 +172,14 @@ public final class ClusterHomes {
             ExtraFile beside,
             Path directory)
             throws IOException {
+        SharedKeys shared = new SharedKeys(Optional.of(like.home()), random);
         write(plan, Optional.of(origin), Optional.of(beside), directory, (member, home) -> {
             Derived made = grown(plan, like, validators, member);
             NewFiles.writeReadable(home.resolve(HomeLayout.CONFIGURATION), made.text());
             made.writeConnectionKeys(home, random);
+            for (Path key : made.sharedKeys()) {
+                shared.write(key, home);
+            }
             for (Path key : made.keys()) {
                 if (!key.isAbsolute()) {
                     NewFiles.createDirectory(home.resolve(key).getParent());

@@ -36,7 +36,7 @@ public final class HomeLayout {
         NewFiles.writeKey(home.resolve(CERTIFICATE_KEY), member.keyPem());
     }
 
-    /** Creates the identity key for a member's encrypted connections to validator nodes. Every home gets a new one. */
+    /** Creates the identity key for a member's encrypted connections to validator nodes. */
     static void writeConnectionKey(Path file, SecureRandom random) throws IOException {
         try (SecretSeed seed = SecretSeed.random(random)) {
             NewFiles.writeKey(file, IdentityKeyText.encode(seed));

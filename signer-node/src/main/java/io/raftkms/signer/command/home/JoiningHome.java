@@ -62,6 +62,9 @@ public final class JoiningHome {
                     home, authority.bundlePem(), authority.authority().issue(joiner.id(), joiner.host(), validity));
             writeRevoked(home, authority.certificateFile(), like.tls().ca());
             made.writeConnectionKeys(home, random);
+            for (Path key : made.sharedKeys()) {
+                NoiseIdentities.copy(key, like.home(), home);
+            }
             // The new member may come before the keys, and lead when they are enrolled.
             Path origin = like.home().resolve(HomeOrigin.FILE);
             if (Files.exists(origin)) {

@@ -232,17 +232,25 @@ public final class NewConfiguration {
                     .toList();
         }
 
+        /** Relative paths of the connection keys in the home that all members share, since a node admits only one. */
+        List<Path> sharedKeys() {
+            return NoiseIdentities.files(configuration).stream()
+                    .map(Derived::relative)
+                    .filter(file -> !file.isAbsolute() && !keys().contains(file))
+                    .toList();
+        }
+
         /**
-         * Writes new connection keys, since each member has its own identity towards validator nodes. Writes none if the
-         * configuration names the file of a consensus key there: a new key in that file would be taken for the
-         * validator's.
+         * Writes new connection keys, since each member has its own identity towards validator nodes, except for {@link
+         * #sharedKeys}. Writes none if the configuration names the file of a consensus key there: a new key in that file
+         * would be taken for the validator's.
          */
         void writeConnectionKeys(Path home, SecureRandom random) throws IOException {
             Set<Path> files = configuration.validators().stream()
                     .map(ValidatorSettings::secretKey)
                     .filter(file -> file.startsWith(SOMEWHERE))
                     .map(Derived::relative)
-                    .filter(file -> !keys().contains(file))
+                    .filter(file -> !keys().contains(file) && !sharedKeys().contains(file))
                     .map(home::resolve)
                     .collect(Collectors.toSet());
             for (Path file : files) {

@@ -27,6 +27,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class GrowthHomesTest {
     private static final String KEY = "not looked at";
@@ -139,6 +141,25 @@ class GrowthHomesTest {
         assertThatThrownBy(() -> homes(Map.of("tcp://1.1.1.1:1", "tcp://2.2.2.2:2"), "10.0.0.1", "10.0.0.2", "10.0.0.3")
                         .plan(old()))
                 .hasMessageContaining("no validator node at tcp://1.1.1.1:1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void homesForANodeOnNoiseShareTheOldIdentityOrANewOne(boolean hadOne) throws Exception {
+        Path old = directory.resolve("one/secrets/kms-identity.key");
+        if (hadOne) {
+            CommandRun.in(directory, "softsign", "keygen", old.toString());
+        }
+        GrowthHomes homes = homes(
+                Map.of(LOCAL, "noise://" + "ab".repeat(20) + "@10.0.0.8:26658"), "10.0.0.1", "10.0.0.2", "10.0.0.3");
+        Path out = directory.resolve("out");
+
+        homes.write(homes.plan(old()), out);
+
+        for (String name : List.of("a", "b", "c")) {
+            assertThat(out.resolve(name + "/secrets/kms-identity.key"))
+                    .hasSameTextualContentAs(hadOne ? old : out.resolve("a/secrets/kms-identity.key"));
+        }
     }
 
     @Test
