@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.admin;
 
+import org.junit.jupiter.api.BeforeEach;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.memory.DataDirectory;
@@ -23,6 +24,12 @@ class RevokedRelaysTest {
 
     private final FakeMember member = new FakeMember();
 
+    @BeforeEach
+    void othersAnswer() {
+        member.answerStatus(FakeMember.B, STORED);
+        member.answerStatus(FakeMember.C, STORED);
+    }
+
     @Test
     void nameStaysRevokedAfterARestart() {
         started().revoke(new RevokeRequest("stolen")).join();
@@ -34,7 +41,6 @@ class RevokedRelaysTest {
     @Test
     void memberCountsOnlyOnceItHasStoredTheName() {
         RevokedRelays revoked = started();
-        member.answerStatus(FakeMember.B, STORED);
         // As an older release does, which takes every question for one about its facts.
         member.answerStatus(FakeMember.C, "{}".getBytes(StandardCharsets.US_ASCII));
 
