@@ -10,9 +10,9 @@ import io.raftkms.consensus.memory.HelloMessages.DurableState;
 import io.raftkms.consensus.memory.HelloMessages.OwnFacts;
 import io.raftkms.consensus.memory.HelloRule.MembershipRole;
 import io.raftkms.consensus.memory.LogPosition;
+import io.raftkms.consensus.memory.PeerEvidence;
 import io.raftkms.consensus.memory.PeersFile.PeersStore;
 import io.raftkms.consensus.memory.StartChecks.MemberStore;
-import io.raftkms.consensus.memory.Witness;
 import io.raftkms.consensus.ratis.DurabilityWatch.DiskFacts;
 import io.raftkms.consensus.ratis.GroupLayout;
 import java.time.Duration;
@@ -35,7 +35,7 @@ final class MemberHello implements DiskFacts {
     private final PeersStore peers;
     private final PeerClients clients;
     private final OwnFacts self;
-    private final Witness witness;
+    private final PeerEvidence evidence;
     private final HelloAnswers answers;
     private volatile HelloExchange exchange;
 
@@ -57,14 +57,14 @@ final class MemberHello implements DiskFacts {
         DurableState begun =
                 new DurableState(store.raftData().voteTerm(), store.raftData().end());
         this.self = new OwnFacts(store.identity(), store.run(), peers, begun);
-        this.witness = new Witness(peers, nanoTime);
+        this.evidence = new PeerEvidence(peers, nanoTime);
         this.answers = new HelloAnswers(
                 self,
                 peers,
-                witness,
+                evidence,
                 group,
                 (to, request) -> clients.hello(to, request, WHO_IS_THERE),
-                new MissedGroup(self, witness, newest -> {
+                new MissedGroup(self, evidence, newest -> {
                     missed.accept(newest);
                     countBy(newest);
                 }));
@@ -72,7 +72,7 @@ final class MemberHello implements DiskFacts {
 
     /** The members that answer this one, but do not reach it themselves. */
     Set<MemberId> membersUnableToCall() {
-        return witness.membersUnableToCall();
+        return evidence.membersUnableToCall();
     }
 
     CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
@@ -84,7 +84,7 @@ final class MemberHello implements DiskFacts {
         exchange = new HelloExchange(
                 self,
                 peers,
-                witness,
+                evidence,
                 layout.configured().ids(),
                 layout.configured().voters(),
                 (to, request) -> clients.hello(to, request, GREETING),
@@ -113,12 +113,12 @@ final class MemberHello implements DiskFacts {
 
     /** @param take records what the followers have acknowledged; runs before any member is judged */
     void acknowledgements(Runnable take) {
-        witness.setAcknowledgementSource(take);
+        evidence.setAcknowledgementSource(take);
     }
 
     /** Records the acknowledgements; does nothing before Raft is running. Does not wait for the disk. */
     void recordAcknowledgements() {
-        witness.take();
+        evidence.take();
     }
 
     @Override
@@ -128,17 +128,17 @@ final class MemberHello implements DiskFacts {
 
     @Override
     public void acknowledged(MemberId by, LogPosition entry) {
-        witness.acknowledged(by, entry);
+        evidence.acknowledged(by, entry);
     }
 
     @Override
     public void voted(MemberId by, long term) {
-        witness.voted(by, term);
+        evidence.voted(by, term);
     }
 
     @Override
     public void saveRecords() {
-        witness.saveEvidence();
+        evidence.saveEvidence();
         peers.force();
     }
 }

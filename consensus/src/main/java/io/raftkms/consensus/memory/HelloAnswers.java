@@ -27,7 +27,7 @@ public final class HelloAnswers {
 
     private final Supplier<HelloFacts> self;
     private final PeersStore peers;
-    private final Witness witness;
+    private final PeerEvidence evidence;
     private final MembershipRole.Lookup group;
     private final HelloCalls calls;
     private final MissedGroup missed;
@@ -41,13 +41,13 @@ public final class HelloAnswers {
     public HelloAnswers(
             Supplier<HelloFacts> self,
             PeersStore peers,
-            Witness witness,
+            PeerEvidence evidence,
             MembershipRole.Lookup group,
             HelloCalls calls,
             MissedGroup missed) {
         this.self = self;
         this.peers = peers;
-        this.witness = witness;
+        this.evidence = evidence;
         this.group = group;
         this.calls = calls;
         this.missed = missed;
@@ -74,9 +74,9 @@ public final class HelloAnswers {
     }
 
     private CompletableFuture<byte[]> greeted(MemberId caller, HelloFacts facts) {
-        long arrived = witness.now();
-        witness.reachedBy(caller);
-        witness.greeted(facts);
+        long arrived = evidence.now();
+        evidence.reachedBy(caller);
+        evidence.greeted(facts);
         HelloVerdict verdict = settle(facts, arrived, false);
         if (!(verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns)) {
             return reply(verdict);
@@ -91,14 +91,14 @@ public final class HelloAnswers {
      * second one is judged with the first already on record.
      */
     private synchronized HelloVerdict settle(HelloFacts told, long arrived, boolean olderIsGone) {
-        witness.saveEvidence();
+        evidence.saveEvidence();
         MembershipRole.Found place = group.of(told.member());
         HelloVerdict verdict = HelloRule.judge(self.get().clusterId(), peers.current(), place.place(), told);
         if (verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns unless && olderIsGone) {
             verdict = new HelloVerdict.Accept(unless.joins());
         }
         if (verdict instanceof HelloVerdict.Accept) {
-            witness.accepted(told, place, arrived);
+            evidence.accepted(told, place, arrived);
         }
         return verdict;
     }
@@ -150,14 +150,14 @@ public final class HelloAnswers {
      */
     public static final class MissedGroup {
         private final Supplier<HelloFacts> self;
-        private final Witness witness;
+        private final PeerEvidence evidence;
         private final Consumer<GroupConfiguration> found;
         private final Map<MemberId, GroupConfiguration> named = new HashMap<>();
 
         /** @param found gets the membership to use, again each time that a member names it; must not block */
-        public MissedGroup(Supplier<HelloFacts> self, Witness witness, Consumer<GroupConfiguration> found) {
+        public MissedGroup(Supplier<HelloFacts> self, PeerEvidence evidence, Consumer<GroupConfiguration> found) {
             this.self = self;
-            this.witness = witness;
+            this.evidence = evidence;
             this.found = found;
         }
 
@@ -171,7 +171,7 @@ public final class HelloAnswers {
             HelloFacts own = self.get();
             boolean vote =
                     group.voters().contains(own.member()) && group.voters().contains(by);
-            if (vote && lacks(own, group) && witness.accepts(by) && isNamedByMajority(by, group)) {
+            if (vote && lacks(own, group) && evidence.accepts(by) && isNamedByMajority(by, group)) {
                 found.accept(group);
             }
         }

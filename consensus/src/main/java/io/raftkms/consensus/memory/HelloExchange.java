@@ -43,7 +43,7 @@ public final class HelloExchange implements AutoCloseable {
 
     private final Supplier<HelloFacts> self;
     private final PeersStore peers;
-    private final Witness witness;
+    private final PeerEvidence evidence;
     private final HelloCalls calls;
     private final HelloOutcome outcome;
     private final ScheduledExecutorService timer;
@@ -76,7 +76,7 @@ public final class HelloExchange implements AutoCloseable {
     public HelloExchange(
             Supplier<HelloFacts> self,
             PeersStore peers,
-            Witness witness,
+            PeerEvidence evidence,
             Set<MemberId> members,
             Set<MemberId> voters,
             HelloCalls calls,
@@ -86,7 +86,7 @@ public final class HelloExchange implements AutoCloseable {
             Duration patience) {
         this.self = self;
         this.peers = peers;
-        this.witness = witness;
+        this.evidence = evidence;
         this.calls = calls;
         this.outcome = outcome;
         this.timer = timer;
@@ -156,7 +156,7 @@ public final class HelloExchange implements AutoCloseable {
             }
             asked = round;
         }
-        long left = witness.now();
+        long left = evidence.now();
         calls.hello(other, HelloMessages.encode(new HelloCall.Greeting(self.get())))
                 .whenComplete((bytes, failure) -> {
                     try {
@@ -218,7 +218,7 @@ public final class HelloExchange implements AutoCloseable {
                 instanceof HelloVerdict.Refuse refuse) {
             return missing(other, "it must not run itself: " + refuse.evidence());
         }
-        witness.answered(facts, left);
+        evidence.answered(facts, left);
         refusals.remove(other);
         doubts.remove(other);
         answers.put(other, reply);

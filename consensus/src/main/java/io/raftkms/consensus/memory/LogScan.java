@@ -214,19 +214,19 @@ public record LogScan(
     /**
      * Requires that the log or snapshot still contains an entry that was applied.
      *
-     * @param witness the file that records the entry as applied, for the message
+     * @param recordedIn the file that records the entry as applied, for the message
      * @throws MemberFaultException {@link Fault#RAFT_DATA_LOST}
      */
-    void requireReached(RaftFiles files, LogPosition applied, String witness) throws MemberFaultException {
+    void requireReached(RaftFiles files, LogPosition applied, String recordedIn) throws MemberFaultException {
         if (applied.index() > highestIndex()) {
-            throw lost(files, applied, witness, highestIndex() < 0 ? "is empty" : "ends at entry " + highestIndex());
+            throw lost(files, applied, recordedIn, highestIndex() < 0 ? "is empty" : "ends at entry " + highestIndex());
         }
         Long logTerm = terms.get(applied.index());
         if (logTerm != null ? logTerm != applied.term() : !snapshotCovers(applied)) {
             throw lost(
                     files,
                     applied,
-                    witness,
+                    recordedIn,
                     "has term "
                             + (logTerm != null
                                     ? logTerm
@@ -239,10 +239,10 @@ public record LogScan(
                 .anyMatch(s -> s.index() > applied.index() ? s.term() >= applied.term() : s.equals(applied));
     }
 
-    private static MemberFaultException lost(RaftFiles files, LogPosition applied, String witness, String found) {
+    private static MemberFaultException lost(RaftFiles files, LogPosition applied, String recordedIn, String found) {
         return new MemberFaultException(
                 Fault.RAFT_DATA_LOST,
-                "The Raft data in " + files.groupDirectory() + " " + found + ", but " + witness
+                "The Raft data in " + files.groupDirectory() + " " + found + ", but " + recordedIn
                         + " says that this member has applied entry " + applied
                         + ": the directory was lost or replaced by an older copy. " + Remedy.MOUNT_OR_REPLACE);
     }

@@ -48,19 +48,19 @@ class ForeignHelloTest {
         PeersStore own = peers(A);
         PeersStore others = peers(B);
         OwnFacts foreign = facts("cluster-2", B, others);
-        Witness witness = new Witness(others, System::nanoTime);
+        PeerEvidence evidence = new PeerEvidence(others, System::nanoTime);
         HelloAnswers answers = new HelloAnswers(
                 foreign,
                 others,
-                witness,
+                evidence,
                 member -> new MembershipRole.Found(MembershipRole.UNKNOWN, false),
                 (to, request) -> CompletableFuture.failedFuture(new IllegalStateException("not called")),
-                new MissedGroup(foreign, witness, group -> {}));
+                new MissedGroup(foreign, evidence, group -> {}));
 
         try (HelloExchange exchange = new HelloExchange(
                 facts("cluster-1", A, own),
                 own,
-                new Witness(own, System::nanoTime),
+                new PeerEvidence(own, System::nanoTime),
                 Set.of(A, B),
                 Set.of(A, B),
                 (to, request) -> answers.answer(A, request),

@@ -32,7 +32,7 @@ class MissedGroupTest {
     Path data;
 
     private final List<GroupConfiguration> used = new ArrayList<>();
-    private Witness witness;
+    private PeerEvidence evidence;
     private MissedGroup missed;
 
     @BeforeEach
@@ -44,8 +44,8 @@ class MissedGroupTest {
                     throw new AssertionError(fault + ": " + detail, cause);
                 });
         peers.updateDurably(file -> file.formedWith(Map.of(A, start(A), B, start(B), C, start(C))));
-        witness = new Witness(peers, System::nanoTime);
-        missed = new MissedGroup(() -> facts(B, 10), witness, used::add);
+        evidence = new PeerEvidence(peers, System::nanoTime);
+        missed = new MissedGroup(() -> facts(B, 10), evidence, used::add);
     }
 
     @Test
@@ -101,8 +101,8 @@ class MissedGroupTest {
 
     private void accept(MemberId... members) {
         Stream.of(members)
-                .forEach(member -> witness.accepted(
-                        facts(member, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false), witness.now()));
+                .forEach(member -> evidence.accepted(
+                        facts(member, 30), new MembershipRole.Found(MembershipRole.UNKNOWN, false), evidence.now()));
     }
 
     private static GroupConfiguration group(long index, MemberId... voters) {

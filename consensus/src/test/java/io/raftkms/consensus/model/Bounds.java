@@ -49,7 +49,7 @@ record Bounds(
         /** Members greet each other before Raft runs. */
         HELLO,
         /** Only the member whose disk is tampered with can lose power. */
-        WITNESSES_STAY_UP,
+        INFORMED_STAY_UP,
         /** The whole disk of a crashed member is restored to its state at the formation. */
         DISK_RESTORED,
         /** Only the Raft directory of a member is restored. */
@@ -57,7 +57,7 @@ record Bounds(
         /** A disk is lost and replaced by an empty one. */
         DISK_WIPED,
         /** After tampering, the first peer asked has seen the lost state. The promise S4 covers only this case. */
-        WITNESS_FIRST,
+        INFORMED_FIRST,
         /**
          * That peer has seen the lost end of the log, but need not know the last vote, because the candidate that got
          * it may be away.

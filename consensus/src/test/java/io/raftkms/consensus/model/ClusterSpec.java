@@ -6,7 +6,7 @@ import java.util.Set;
 /** The model of a cluster with three members, one key and two validator nodes. */
 final class ClusterSpec implements Spec<ClusterState> {
     private final Setup setup;
-    private final Witnessed witnessed;
+    private final Remembered remembered;
     private final RaftSteps raft;
     private final SigningSteps signing;
     private final DiskSteps disks;
@@ -18,10 +18,10 @@ final class ClusterSpec implements Spec<ClusterState> {
         encoding = new Encoding(bounds.has(Bounds.Option.OWN_FILES) || bounds.has(Bounds.Option.HELLO));
         OwnFiles files = new OwnFiles(setup);
         Applying applying = new Applying(setup, files);
-        witnessed = new Witnessed(setup);
-        raft = new RaftSteps(setup, applying, witnessed);
+        remembered = new Remembered(setup);
+        raft = new RaftSteps(setup, applying, remembered);
         signing = new SigningSteps(setup, applying);
-        hello = new HelloSteps(setup, files, witnessed);
+        hello = new HelloSteps(setup, files, remembered);
         disks = new DiskSteps(setup, files, hello);
     }
 
@@ -38,8 +38,8 @@ final class ClusterSpec implements Spec<ClusterState> {
         if (setup.bounds.has(Bounds.Option.HELLO)) {
             members[0].victim = 1;
             members[0].starts = 1;
-            members[1].known[0] = witnessed.first();
-            members[2].known[0] = witnessed.first();
+            members[1].known[0] = remembered.first();
+            members[2].known[0] = remembered.first();
         }
         ClusterState state = new ClusterState(members);
         state.released = setup.ledgers.held(0);

@@ -44,7 +44,7 @@ final class DiskSteps {
      * member that is down, because it behaves like one whose messages are lost.
      */
     private void crash(ClusterState from, int m, Steps<ClusterState> to) {
-        boolean staysUp = setup.bounds.has(Bounds.Option.WITNESSES_STAY_UP) && from.at(m).victim == 0;
+        boolean staysUp = setup.bounds.has(Bounds.Option.INFORMED_STAY_UP) && from.at(m).victim == 0;
         boolean early = setup.bounds.has(Bounds.Option.CRASHES_AFTER_RELEASE) && from.released == 0;
         if (staysUp || early || from.crashes >= setup.bounds.crashes()) {
             return;

@@ -67,12 +67,12 @@ final class Encoding {
             }
             to.put(member.follows == 0 ? 0 : place[member.follows - 1] + 1);
             if (besideRaft) {
-                witnessed(member, order, to);
+                remembered(member, order, to);
             }
         }
     }
 
-    private void witnessed(MemberState member, int[] order, Bytes to) {
+    private void remembered(MemberState member, int[] order, Bytes to) {
         int accepted = 0;
         for (int j : order) {
             to.put(member.known[j]);

@@ -11,18 +11,18 @@ final class HelloSteps {
     private final Setup setup;
     private final Logs logs;
     private final OwnFiles files;
-    private final Witnessed witnessed;
+    private final Remembered remembered;
 
-    HelloSteps(Setup setup, OwnFiles files, Witnessed witnessed) {
+    HelloSteps(Setup setup, OwnFiles files, Remembered remembered) {
         this.setup = setup;
         this.logs = setup.logs;
         this.files = files;
-        this.witnessed = witnessed;
+        this.remembered = remembered;
     }
 
     /** Begins a start with the current content of the disk. */
     void begin(MemberState member) {
-        witnessed.forgotten(member);
+        remembered.forgotten(member);
         if (member.victim == 0) {
             member.status = MemberState.RUNNING;
             return;
@@ -55,25 +55,25 @@ final class HelloSteps {
 
     private void greet(ClusterState from, int m, int w, Steps<ClusterState> to) {
         MemberState member = from.at(m);
-        MemberState witness = from.at(w);
+        MemberState informed = from.at(w);
         boolean untouched = member.running() && member.tampered == 0;
-        if (untouched && !setup.bounds.has(Option.WITNESS_FIRST)) {
-            // No later step depends on what this witness has seen.
+        if (untouched && !setup.bounds.has(Option.INFORMED_FIRST)) {
+            // No later step depends on what this member has seen.
             return;
         }
-        boolean steady = setup.bounds.has(Option.WITNESSES_STAY_UP);
+        boolean steady = setup.bounds.has(Option.INFORMED_STAY_UP);
         boolean bothAtOnce = untouched && steady;
         if (bothAtOnce && w != (m == 0 ? 1 : 0)) {
             return;
         }
         Optional<HelloReason> refusal =
-                witnessed.judge(witness, witness.known[m], member).filter(this::isInForce);
+                remembered.judge(informed, informed.known[m], member).filter(this::isInForce);
         boolean first = member.status == MemberState.STARTING && member.accepted == 0;
         if (first
                 && member.tampered == 1
-                && setup.bounds.has(Option.WITNESS_FIRST)
-                && !witnessed.shows(
-                        witness.known[m],
+                && setup.bounds.has(Option.INFORMED_FIRST)
+                && !remembered.shows(
+                        informed.known[m],
                         member.lostEnd,
                         setup.bounds.has(Option.VOTES_UNTOLD) ? 0 : member.lostTerm)) {
             return;
@@ -86,14 +86,14 @@ final class HelloSteps {
         MemberState greeting = next.at(m);
         greeting.accepted |= bothAtOnce ? 0b111 & ~(1 << m) : 1 << w;
         greeting.status = MemberState.RUNNING;
-        boolean formed = witness.formed == 1;
+        boolean formed = informed.formed == 1;
         for (int other = 0; other < ClusterState.MEMBERS && bothAtOnce; other++) {
             if (other != m && from.at(other).formed == 1) {
-                next.at(other).known[m] = witnessed.greeted(from.at(other).known[m], member);
+                next.at(other).known[m] = remembered.greeted(from.at(other).known[m], member);
             }
         }
         if (formed) {
-            next.at(w).known[m] = witnessed.greeted(witness.known[m], member);
+            next.at(w).known[m] = remembered.greeted(informed.known[m], member);
         }
         // A member that was accepted although it was unformed runs as a formed one.
         greeting.formed = 1;
@@ -111,7 +111,7 @@ final class HelloSteps {
             next.at(m).status = MemberState.ENDED;
             to.take(() -> name(m) + " greets " + name(w) + ", is refused (" + reason + ") and ends", next);
         } else if (!from.at(m).running() && from.at(m).lostEnd + from.at(m).lostTerm > 0) {
-            // The witness was asked first, as required. From now on any member may be asked.
+            // The member was asked first, as required. From now on any member may be asked.
             next.at(m).lostEnd = 0;
             next.at(m).lostTerm = 0;
             to.take(() -> name(m) + " greets " + name(w) + ", is refused (" + reason + ") and asks on", next);

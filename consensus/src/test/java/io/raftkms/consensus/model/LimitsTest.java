@@ -15,9 +15,9 @@ class LimitsTest {
 
     /** S4 holds only if a peer that has seen the later state can be reached. */
     @Test
-    void aRestoredDiskCanSignTwiceIfEveryWitnessIsAway() {
-        Bounds bounds =
-                Parts.disksRestoredWithoutWitness(2, 2).with(Option.WITNESSES_STAY_UP, Option.CRASHES_AFTER_RELEASE);
+    void aRestoredDiskCanSignTwiceIfEveryInformedMemberIsAway() {
+        Bounds bounds = Parts.disksRestoredWithoutInformedMember(2, 2)
+                .with(Option.INFORMED_STAY_UP, Option.CRASHES_AFTER_RELEASE);
 
         assertSignsTwice(bounds, "releases", "is put back", "may run", "releases");
     }
@@ -28,7 +28,7 @@ class LimitsTest {
      */
     @Test
     void aVoteKnownOnlyToAnAbsentCandidateCanBeGivenTwice() {
-        Bounds bounds = Parts.disksRestored(1, 2).with(Option.WITNESSES_STAY_UP, Option.VOTES_UNTOLD);
+        Bounds bounds = Parts.disksRestored(1, 2).with(Option.INFORMED_STAY_UP, Option.VOTES_UNTOLD);
 
         assertSignsTwice(
                 bounds, "leads in term 1", "is put back", "may run", "leads in term 1", "releases", "releases");
@@ -42,7 +42,7 @@ class LimitsTest {
     void aVoteKnownOnlyToAnAbsentCandidateCanBeGivenTwiceEvenWithOneLeaderInATerm() {
         Bounds bounds = Parts.disksRestored(1, 2)
                 .crashes(2)
-                .with(Option.WITNESSES_STAY_UP, Option.VOTES_UNTOLD, Option.ONE_LEADER_A_LIFE);
+                .with(Option.INFORMED_STAY_UP, Option.VOTES_UNTOLD, Option.ONE_LEADER_A_LIFE);
 
         assertSignsTwice(bounds, "is put back", "leads in term 1", "releases", "loses power", "releases");
     }

@@ -74,7 +74,7 @@ final class MemberState {
     int begunTerm;
     /** The members that accepted this start, as bits. */
     int accepted;
-    /** Its records of the other members, as numbers from {@link Witnessed}. */
+    /** Its records of the other members, as numbers from {@link Remembered}. */
     final int[] known = new int[3];
     /** 1 if its disk was tampered with; the two fields after it hold the lost end of the log and the lost term. */
     int tampered;

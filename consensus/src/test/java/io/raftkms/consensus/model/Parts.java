@@ -92,7 +92,7 @@ final class Parts {
         return Bounds.of("guesses and restored disks", terms, entries, A_AT_1, B_AT_1)
                 .crashes(1)
                 .tamperings(1)
-                .with(Option.HELLO, Option.DISK_RESTORED, Option.WITNESS_FIRST, Option.WITNESSES_STAY_UP)
+                .with(Option.HELLO, Option.DISK_RESTORED, Option.INFORMED_FIRST, Option.INFORMED_STAY_UP)
                 .with(Option.GUESSES);
     }
 
@@ -151,7 +151,7 @@ final class Parts {
 
     /** The same with peers that lose no power. */
     static Bounds disksRestoredBesideSteadyPeers(int terms, int entries) {
-        return disksRestored(terms, entries).with(Option.WITNESSES_STAY_UP);
+        return disksRestored(terms, entries).with(Option.INFORMED_STAY_UP);
     }
 
     /** Whole disks are restored after a release, so that the logs alone reveal it. */
@@ -159,17 +159,17 @@ final class Parts {
         return Bounds.of("disks restored after a release", terms, entries, A_AT_1, B_AT_1)
                 .crashes(1)
                 .tamperings(1)
-                .with(Option.HELLO, Option.DISK_RESTORED, Option.WITNESS_FIRST, Option.VOTES_UNTOLD)
-                .with(Option.WITNESSES_STAY_UP, Option.CRASHES_AFTER_RELEASE);
+                .with(Option.HELLO, Option.DISK_RESTORED, Option.INFORMED_FIRST, Option.VOTES_UNTOLD)
+                .with(Option.INFORMED_STAY_UP, Option.CRASHES_AFTER_RELEASE);
     }
 
     /** Whole disks are restored, and the first peer asked has seen the lost state. */
     static Bounds disksRestored(int terms, int entries) {
-        return disksRestoredWithoutWitness(terms, entries).with(Option.WITNESS_FIRST);
+        return disksRestoredWithoutInformedMember(terms, entries).with(Option.INFORMED_FIRST);
     }
 
     /** Whole disks are restored, and the peers that have seen the lost state may be away. */
-    static Bounds disksRestoredWithoutWitness(int terms, int entries) {
+    static Bounds disksRestoredWithoutInformedMember(int terms, int entries) {
         return Bounds.of("disks restored", terms, entries, A_AT_1, B_AT_1)
                 .crashes(1)
                 .tamperings(1)
@@ -186,7 +186,7 @@ final class Parts {
 
     /** The same with peers that lose no power. */
     static Bounds disksLostBesideSteadyPeers(int terms, int entries) {
-        return disksLost(terms, entries).with(Option.WITNESSES_STAY_UP);
+        return disksLost(terms, entries).with(Option.INFORMED_STAY_UP);
     }
 
     /** Raft directories are restored, while the member's own files stay. Peers are not asked. */

@@ -8,13 +8,13 @@ final class RaftSteps {
     private final Setup setup;
     private final Logs logs;
     private final Applying applying;
-    private final Witnessed witnessed;
+    private final Remembered remembered;
 
-    RaftSteps(Setup setup, Applying applying, Witnessed witnessed) {
+    RaftSteps(Setup setup, Applying applying, Remembered remembered) {
         this.setup = setup;
         this.logs = setup.logs;
         this.applying = applying;
-        this.witnessed = witnessed;
+        this.remembered = remembered;
     }
 
     void of(ClusterState from, Steps<ClusterState> to) {
@@ -61,7 +61,7 @@ final class RaftSteps {
         leader.leading = 1;
         leader.ledTerm = term;
         leader.log = logs.append(leader.log, term, Logs.START);
-        witnessed.voted(leader, v, term);
+        remembered.voted(leader, v, term);
         to.take(
                 () -> name(c) + " leads in term " + term + " by the vote of " + name(v)
                         + (setup.has(Safeguard.VOTE_FORCED) ? "" : ", which is not forced")
@@ -236,7 +236,7 @@ final class RaftSteps {
         }
         ClusterState next = from.copy();
         applying.upTo(next, l, index);
-        witnessed.acknowledged(next, l);
+        remembered.acknowledged(next, l);
         to.take(() -> name(l) + " commits and applies entry " + index + released(from, next), next);
     }
 

@@ -22,8 +22,8 @@ import java.util.Optional;
  * HelloRule} on greetings. In the model all records are durable at once; in the product, positions become durable
  * within a second.
  */
-final class Witnessed {
-    private static final MemberId WITNESS = new MemberId("a", "00000000000000aa");
+final class Remembered {
+    private static final MemberId INFORMED = new MemberId("a", "00000000000000aa");
     private static final MemberId OTHER = new MemberId("b", "00000000000000bb");
     private static final String CLUSTER = "model";
 
@@ -36,7 +36,7 @@ final class Witnessed {
     private final Map<Long, Integer> voted = new HashMap<>();
     private final Map<Integer, Integer> forgotten = new HashMap<>();
 
-    Witnessed(Setup setup) {
+    Remembered(Setup setup) {
         this.setup = setup;
         // Number 0 means no record.
         records.add(null);
@@ -59,16 +59,16 @@ final class Witnessed {
                 .orElse(0);
     }
 
-    /** The reason why a witness refuses a member; empty if it accepts it. An unformed member refuses nobody. */
-    Optional<HelloReason> judge(MemberState witness, int known, MemberState other) {
+    /** The reason why a member refuses a member; empty if it accepts it. An unformed member refuses nobody. */
+    Optional<HelloReason> judge(MemberState informed, int known, MemberState other) {
         long start = start(other);
-        long asked = known << 1 | witness.formed;
+        long asked = known << 1 | informed.formed;
         long facts =
-                asked << 40 | (long) witness.firstStart << 38 | start << 20 | other.begunEnd << 4 | other.begunTerm;
+                asked << 40 | (long) informed.firstStart << 38 | start << 20 | other.begunEnd << 4 | other.begunTerm;
         return verdicts.computeIfAbsent(facts, one -> {
-            PeersFile own = PeersFile.first(WITNESS, hex(witness.firstStart, 1));
-            if (witness.formed == 1) {
-                own = own.formedWith(Map.of(WITNESS, hex(0, 1), OTHER, hex(0, 1)));
+            PeersFile own = PeersFile.first(INFORMED, hex(informed.firstStart, 1));
+            if (informed.formed == 1) {
+                own = own.formedWith(Map.of(INFORMED, hex(0, 1), OTHER, hex(0, 1)));
             }
             if (known != 0) {
                 own = own.with(OTHER, records.get(known));
@@ -98,7 +98,7 @@ final class Witnessed {
                 begun);
     }
 
-    /** The record after a witness has accepted a greeting, as {@code Witness} writes it. */
+    /** The record after a member has accepted a greeting, as {@code PeerEvidence} writes it. */
     int greeted(int known, MemberState member) {
         int end = committed(member, member.commit);
         long told = (long) known << 32 | start(member) << 20 | end << 4 | member.savedTerm;
@@ -127,12 +127,12 @@ final class Witnessed {
         if (!setup.bounds.has(Bounds.Option.DISK_RESTORED)) {
             return;
         }
-        MemberState witness = state.at(leader);
+        MemberState informed = state.at(leader);
         for (int f = 0; f < ClusterState.MEMBERS; f++) {
-            if (f != leader && witness.match[f] > 0 && witness.known[f] != 0) {
-                int known = witness.known[f];
-                int end = setup.logs.end(setup.logs.upTo(witness.log, Math.min(witness.match[f], witness.commit)));
-                witness.known[f] = acknowledged.computeIfAbsent(
+            if (f != leader && informed.match[f] > 0 && informed.known[f] != 0) {
+                int known = informed.known[f];
+                int end = setup.logs.end(setup.logs.upTo(informed.log, Math.min(informed.match[f], informed.commit)));
+                informed.known[f] = acknowledged.computeIfAbsent(
                         (long) known << 16 | end,
                         one -> number(records.get(known).with(0, position(end))));
             }
@@ -151,14 +151,14 @@ final class Witnessed {
     }
 
     /**
-     * A witness loses its memory, and with it the positions that were not durable. In the product these are at most
+     * A member loses its memory, and with it the positions that were not durable. In the product these are at most
      * those of the last second; the model drops all of them, which is worse.
      */
-    void forgotten(MemberState witness) {
+    void forgotten(MemberState informed) {
         for (int j = 0; j < ClusterState.MEMBERS; j++) {
-            int known = witness.known[j];
+            int known = informed.known[j];
             if (known != 0) {
-                witness.known[j] = forgotten.computeIfAbsent(known, one -> number(withoutPositions(records.get(one))));
+                informed.known[j] = forgotten.computeIfAbsent(known, one -> number(withoutPositions(records.get(one))));
             }
         }
     }

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * member is durable here before it is accepted, so that one of two copies of a member is always refused, even if this
  * member crashes. The recorded ends of logs become durable every second.
  */
-public final class Witness {
+public final class PeerEvidence {
     /**
      * An acknowledgement or a vote is recorded only if its member was heard within this time, because it must belong to
      * a known start. Members greet every second.
@@ -68,7 +68,7 @@ public final class Witness {
         }
     }
 
-    public Witness(PeersStore peers, LongSupplier nanoTime) {
+    public PeerEvidence(PeersStore peers, LongSupplier nanoTime) {
         this.peers = peers;
         this.nanoTime = nanoTime;
     }

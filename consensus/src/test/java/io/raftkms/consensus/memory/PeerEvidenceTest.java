@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a witness records about other members, and what it must not record. */
-class WitnessTest {
+/** What a member records about other members, and what it must not record. */
+class PeerEvidenceTest {
     private static final String CLUSTER = "c1";
     private static final MemberId SELF = new MemberId("a", "000000000000000a");
     private static final MemberId JOINER = new MemberId("d", "000000000000000d");
@@ -33,7 +33,7 @@ class WitnessTest {
 
     private PeersStore peers;
     private Duration now = Duration.ofHours(1);
-    private Witness witness;
+    private PeerEvidence evidence;
 
     @BeforeEach
     void form() throws Exception {
@@ -43,7 +43,7 @@ class WitnessTest {
             throw new AssertionError(fault + ": " + detail, cause);
         });
         peers.updateDurably(file -> file.formedWith(Map.of(SELF, OWN_START)));
-        witness = new Witness(peers, () -> now.toNanos());
+        evidence = new PeerEvidence(peers, () -> now.toNanos());
     }
 
     /**
@@ -53,7 +53,7 @@ class WitnessTest {
     @Test
     void doesNotRecordAnUncommittedMembership() {
         for (MembershipRole place : new MembershipRole[] {MembershipRole.VOTER, MembershipRole.LISTENER}) {
-            witness.accepted(joiner(), new MembershipRole.Found(place, false), witness.now());
+            evidence.accepted(joiner(), new MembershipRole.Found(place, false), evidence.now());
         }
 
         assertThat(peers.current().hasListed(JOINER)).isFalse();
@@ -63,9 +63,9 @@ class WitnessTest {
 
     @Test
     void recordsACommittedMembershipPermanently() {
-        witness.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, false), witness.now());
-        witness.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, true), witness.now());
-        witness.accepted(joiner(), new MembershipRole.Found(MembershipRole.ABSENT, true), witness.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, false), evidence.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, true), evidence.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.ABSENT, true), evidence.now());
 
         assertThat(peers.current().hasListed(JOINER)).isTrue();
         assertThat(HelloRule.judge(CLUSTER, peers.current(), MembershipRole.ABSENT, joiner()))
@@ -76,39 +76,39 @@ class WitnessTest {
 
     @Test
     void recordsAcknowledgementsOfAKnownStart() {
-        witness.accepted(joiner(), FOUND, witness.now());
-        witness.acknowledged(JOINER, new LogPosition(3, 8));
-        witness.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 8));
     }
 
     @Test
     void recordsVotesOfAKnownStart() {
-        witness.voted(JOINER, 9);
-        witness.accepted(joiner(), FOUND, witness.now());
+        evidence.voted(JOINER, 9);
+        evidence.accepted(joiner(), FOUND, evidence.now());
         assertThat(votedTerm()).isZero();
-        witness.voted(JOINER, 7);
-        witness.voted(JOINER, 6);
+        evidence.voted(JOINER, 7);
+        evidence.voted(JOINER, 6);
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(votedTerm()).isEqualTo(7);
         assertThat(forced()).isEmpty();
         now = now.plusSeconds(2);
-        witness.voted(JOINER, 8);
-        witness.saveEvidence();
+        evidence.voted(JOINER, 8);
+        evidence.saveEvidence();
         assertThat(votedTerm()).isEqualTo(7);
     }
 
     @Test
     void collectsTheNewestAcknowledgementsFirst() {
-        witness.accepted(joiner(), FOUND, witness.now());
-        witness.setAcknowledgementSource(() -> witness.acknowledged(JOINER, new LogPosition(3, 9)));
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.setAcknowledgementSource(() -> evidence.acknowledged(JOINER, new LogPosition(3, 9)));
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 9));
     }
@@ -116,23 +116,23 @@ class WitnessTest {
     /** The acknowledgement may come from a newer start, which is not known yet. */
     @Test
     void ignoresAnAcknowledgementLongAfterTheLastGreeting() {
-        witness.accepted(joiner(), FOUND, witness.now());
+        evidence.accepted(joiner(), FOUND, evidence.now());
         now = now.plusSeconds(2);
-        witness.acknowledged(JOINER, new LogPosition(3, 8));
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).isEmpty();
     }
 
     @Test
     void anAnswerOfTheKnownStartCountsLikeAGreeting() {
-        witness.accepted(joiner(), FOUND, witness.now());
+        evidence.accepted(joiner(), FOUND, evidence.now());
         now = now.plusSeconds(2);
-        witness.answered(joiner(), witness.now());
-        witness.acknowledged(JOINER, new LogPosition(3, 9));
+        evidence.answered(joiner(), evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 9));
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 9));
     }
@@ -143,13 +143,13 @@ class WitnessTest {
      */
     @Test
     void ignoresAcknowledgementsWhileANewerStartIsBeingJudged() {
-        witness.accepted(joiner(), FOUND, witness.now());
-        witness.acknowledged(JOINER, new LogPosition(3, 7));
-        witness.greeted(joiner(OTHER_START));
-        witness.acknowledged(JOINER, new LogPosition(3, 8));
-        witness.voted(JOINER, 8);
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.greeted(joiner(OTHER_START));
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+        evidence.voted(JOINER, 8);
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).hasValue(new LogPosition(3, 7));
         assertThat(votedTerm()).isZero();
@@ -157,11 +157,11 @@ class WitnessTest {
 
     @Test
     void doesNotAttributeAcknowledgementsToALaterStart() {
-        witness.accepted(joiner(), FOUND, witness.now());
-        witness.acknowledged(JOINER, new LogPosition(3, 7));
-        witness.accepted(joiner(OTHER_START), FOUND, witness.now());
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.accepted(joiner(OTHER_START), FOUND, evidence.now());
 
-        witness.saveEvidence();
+        evidence.saveEvidence();
 
         assertThat(forced()).isEmpty();
     }
@@ -169,18 +169,18 @@ class WitnessTest {
     /** Its port is blocked, or the other one has an old address for it. */
     @Test
     void noticesAMemberThatAnswersButDoesNotCall() {
-        witness.answered(joiner(), witness.now());
-        assertThat(witness.membersUnableToCall())
+        evidence.answered(joiner(), evidence.now());
+        assertThat(evidence.membersUnableToCall())
                 .as("it may still be connecting")
                 .isEmpty();
 
         now = now.plusSeconds(9);
-        assertThat(witness.membersUnableToCall()).as("it may be gone").isEmpty();
-        witness.answered(joiner(), witness.now());
-        assertThat(witness.membersUnableToCall()).containsExactly(JOINER);
-        witness.reachedBy(JOINER);
+        assertThat(evidence.membersUnableToCall()).as("it may be gone").isEmpty();
+        evidence.answered(joiner(), evidence.now());
+        assertThat(evidence.membersUnableToCall()).containsExactly(JOINER);
+        evidence.reachedBy(JOINER);
 
-        assertThat(witness.membersUnableToCall()).isEmpty();
+        assertThat(evidence.membersUnableToCall()).isEmpty();
     }
 
     private long votedTerm() {
