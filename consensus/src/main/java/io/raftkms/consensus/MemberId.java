@@ -7,12 +7,18 @@ import java.util.regex.Pattern;
  * The permanent id of a member. Names may be reused, ids may not. The nonce is drawn when the member's identity is
  * created, and is also part of its certificate.
  *
+ * <p>The nonce also says whether the member is a witness: a voter without keys and links. So the role is in the log and
+ * in every certificate of the member, and it cannot change: decision 0110.
+ *
  * @param name the name that operators use: 1-32 lower-case letters, digits and hyphens
  * @param nonce 16 lower-case hex digits
  */
 public record MemberId(String name, String nonce) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
     private static final Pattern NONCE = Pattern.compile("[0-9a-f]{16}");
+
+    /** The first half of every witness' nonce: "witn" in ASCII. */
+    public static final String WITNESS_PREFIX = "7769746e";
 
     public MemberId {
         if (!NAME.matcher(name).matches()) {
@@ -21,6 +27,11 @@ public record MemberId(String name, String nonce) {
         if (!NONCE.matcher(nonce).matches()) {
             throw new IllegalArgumentException("member nonce is 16 lower-case hex digits, not " + nonce);
         }
+    }
+
+    /** Whether this member is a witness: it votes and replicates, but has no keys and no links. */
+    public boolean isWitness() {
+        return nonce.startsWith(WITNESS_PREFIX);
     }
 
     /** Returns {@code name#nonce}, which is the Raft peer id and the common name of the member's certificate. */

@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Member "a" of a cluster of three. A test controls its leadership, commits and calls. The ledger is the real one: the
@@ -34,6 +33,7 @@ public final class FakeMember implements ClusterMember {
     public static final MemberId SELF = new MemberId("a", "0a0a0a0a0a0a0a0a");
     public static final MemberId B = new MemberId("b", "0b0b0b0b0b0b0b0b");
     public static final MemberId C = new MemberId("c", "0c0c0c0c0c0c0c0c");
+    public static final MemberId WITNESS = new MemberId("w", MemberId.WITNESS_PREFIX + "0e0e0e0e");
 
     /** A command that was submitted to the log and has no outcome yet. */
     public record Submitted(Command command, CompletableFuture<Submission> outcome) {
@@ -73,6 +73,7 @@ public final class FakeMember implements ClusterMember {
     private volatile Leadership leadership = new Leadership(Leadership.Role.FOLLOWER, Optional.empty(), 0, false);
     private volatile Duration sinceLeaderHeard = Duration.ZERO;
     private volatile LedgerState ledger = LedgerState.EMPTY;
+    private final List<MemberId> ids = new CopyOnWriteArrayList<>(List.of(SELF, B, C));
     private final Set<MemberId> listening = ConcurrentHashMap.newKeySet();
     private final Map<MemberId, byte[]> statusReplies = new ConcurrentHashMap<>();
     private final Set<KeyId> recorded = ConcurrentHashMap.newKeySet();
@@ -131,6 +132,11 @@ public final class FakeMember implements ClusterMember {
     /** From now on, calls to other members throw an exception instead of failing later. */
     public void callsThrow(boolean now) {
         callsThrow = now;
+    }
+
+    /** Adds a voter. */
+    public void joins(MemberId other) {
+        ids.add(other);
     }
 
     /** Makes another member a listener. */
@@ -312,7 +318,7 @@ public final class FakeMember implements ClusterMember {
 
     @Override
     public GroupConfiguration group() {
-        List<MemberSettings.Member> members = Stream.of(SELF, B, C)
+        List<MemberSettings.Member> members = ids.stream()
                 .map(id -> new MemberSettings.Member(id, id.name(), 26670, 26671, listening.contains(id)))
                 .toList();
         return new GroupConfiguration(membershipIndex, membershipIndex >= 0, false, members);
@@ -334,7 +340,7 @@ public final class FakeMember implements ClusterMember {
     @Override
     public GroupStatus status() {
         List<GroupStatus.Member> members = new ArrayList<>();
-        for (MemberId id : List.of(SELF, B, C)) {
+        for (MemberId id : ids) {
             Leadership.Role role =
                     leadership.leader().equals(Optional.of(id)) ? Leadership.Role.LEADER : Leadership.Role.FOLLOWER;
             members.add(new GroupStatus.Member(

@@ -54,6 +54,8 @@ import org.apache.ratis.server.RaftServer;
  * <tr><td>another change is in progress, or the newest one is not committed<td>CONFLICT
  * <tr><td>a member with that name, id or address already exists; the member to remove does not exist<td>NO_SUCH_CHANGE
  * <tr><td>a voter is added to a cluster of one, or removed from a cluster of three or two: decision 0057<td>TOO_FEW
+ * <tr><td>only witnesses would be left as voters<td>TOO_FEW
+ * <tr><td>a witness is to be a listener<td>NO_SUCH_CHANGE
  * <tr><td>fewer than a majority of the new voters answer and are up to date<td>QUORUM
  * <tr><td>the member to remove is the leader<td>LEADS
  * <tr><td>the new member, or a listener, does not answer<td>NO_ANSWER
@@ -141,6 +143,9 @@ final class GroupChanges {
 
     private CompletableFuture<List<MemberSettings.Member>> added(GroupChange.Add add, GroupConfiguration current) {
         MemberSettings.Member joiner = add.member();
+        if (joiner.listener() && joiner.id().isWitness()) {
+            return failed(NO_SUCH_CHANGE, joiner.id() + " is a witness, which votes: it cannot be a listener");
+        }
         Optional<MemberSettings.Member> there = current.find(joiner.id());
         if (there.isPresent()) {
             return there.get().listener() == joiner.listener()
@@ -222,6 +227,9 @@ final class GroupChanges {
         }
         Set<MemberId> voters = new HashSet<>(current.voters());
         voters.remove(leaving);
+        if (voters.stream().allMatch(MemberId::isWitness)) {
+            return failed(TOO_FEW, "without " + leaving + " all voters would be witnesses, and nobody could sign");
+        }
         Set<MemberId> upToDate = upToDate();
         if (!there.get().listener() && !isMajority(upToDate, voters)) {
             return failed(QUORUM, quorumText(voters, upToDate));

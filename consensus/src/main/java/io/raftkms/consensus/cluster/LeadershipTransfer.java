@@ -61,6 +61,9 @@ final class LeadershipTransfer {
         if (to.isPresent() && !view.voters().contains(to.get())) {
             return failed(to.get() + " is not a voter of this cluster");
         }
+        if (to.filter(MemberId::isWitness).isPresent()) {
+            return failed(to.get().name() + " is a witness: it has no key, so nothing would be signed");
+        }
         if (to.equals(Optional.of(self))) {
             return failed(self + " is this member: leadership cannot be transferred to itself");
         }
@@ -175,7 +178,7 @@ final class LeadershipTransfer {
         Set<MemberId> voters = view.voters();
         return view.matchIndexes().entrySet().stream()
                 .filter(follower -> voters.contains(follower.getKey()) && !silent.contains(follower.getKey()))
-                .filter(follower -> answers(follower.getKey(), heard))
+                .filter(follower -> !follower.getKey().isWitness() && answers(follower.getKey(), heard))
                 .max(Map.Entry.comparingByValue())
                 .map(Map.Entry::getKey);
     }

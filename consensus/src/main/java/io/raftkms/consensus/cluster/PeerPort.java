@@ -105,7 +105,8 @@ public final class PeerPort implements AutoCloseable {
         MemberId caller = CallerInterceptor.CALLER.get();
         if (!roster.maySign(caller)) {
             reply.onError(Status.PERMISSION_DENIED
-                    .withDescription(caller + " is not a voter and may not request signatures")
+                    .withDescription(caller + (caller.isWitness() ? " is a witness" : " is not a voter")
+                            + " and may not request signatures")
                     .asRuntimeException());
             return;
         }

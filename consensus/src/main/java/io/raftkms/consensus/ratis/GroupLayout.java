@@ -56,6 +56,11 @@ public final class GroupLayout {
             throw new MemberFaultException(
                     Fault.GROUP_INVALID, "All configured members are listeners: nobody could vote or lead.");
         }
+        if (settings.members().stream()
+                .allMatch(member -> member.listener() || member.id().isWitness())) {
+            throw new MemberFaultException(
+                    Fault.GROUP_INVALID, "All configured voters are witnesses: nobody could sign.");
+        }
         if (voters % 2 == 0 && !settings.allowEven()) {
             throw new MemberFaultException(
                     Fault.EVEN_CLUSTER,

@@ -38,7 +38,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * <caption>By the newest membership in this member's log</caption>
  * <tr><th>caller<th>Raft's messages, status<th>Sign
  * <tr><td>voter<td>yes<td>yes
- * <tr><td>listener<td>yes<td>no
+ * <tr><td>witness, or listener<td>yes<td>no
  * <tr><td>not a member, but was one before<td>no<td>no
  * <tr><td>not a member, but configured in raftkms.toml, or admitted<td>yes<td>no
  * <tr><td>anybody else<td>no<td>no
@@ -80,9 +80,8 @@ public final class Roster {
     /** True if the caller may forward signing requests. */
     public boolean maySign(MemberId caller) {
         GroupConfiguration now = group.get();
-        return now.index() < 0
-                ? configured.voters().contains(caller)
-                : now.voters().contains(caller);
+        return !caller.isWitness()
+                && (now.index() < 0 ? configured : now).voters().contains(caller);
     }
 
     /**

@@ -30,6 +30,15 @@ class RosterTest {
     }
 
     @Test
+    void witnessVotesButMayNotSign() {
+        MemberId witness = new MemberId("w", MemberId.WITNESS_PREFIX + "00000005");
+        group.set(new GroupConfiguration(7, true, false, List.of(voter(A), voter(B), voter(witness))));
+
+        assertThat(roster.mayCall(witness)).isTrue();
+        assertThat(roster.maySign(witness)).isFalse();
+    }
+
+    @Test
     void onlyVotersMaySign() {
         group.set(new GroupConfiguration(7, true, false, List.of(voter(A), listener(STRANGER))));
 

@@ -234,8 +234,8 @@ public final class CertificateCommand extends CommandGroup {
                     certificate.getNotAfter().toInstant().toString());
             result.print(report, text -> {
                 text.println("written: " + file);
-                text.println("member " + report.member() + " at " + report.host() + ", serial number " + report.serial()
-                        + ", until " + report.until());
+                text.println((asked.member().isWitness() ? "witness " : "member ") + report.member() + " at "
+                        + report.host() + ", serial number " + report.serial() + ", until " + report.until());
             });
             return ExitCode.OK.code();
         }

@@ -278,7 +278,8 @@ final class ClusterStatus {
 
     private static String role(ClusterReport.Member member) {
         boolean drained = member.facts() != null && member.facts().drained();
-        return member.reachable() ? member.role() + (drained ? ",drain" : "") : "no answer";
+        return (member.reachable() ? member.role() + (drained ? ",drain" : "") : "no answer")
+                + (member.witness() ? ",witness" : "");
     }
 
     private static String heard(ClusterReport.Member member) {

@@ -74,6 +74,13 @@ final class FailoverDrill {
                             + settings.kind(),
                     "drill on a cluster of three or more");
         }
+        if (report.members().stream().filter(ClusterReport.Member::witness).count() + 1
+                >= LocalMembers.voters(report)) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "only one voter has the key, so nobody could sign in its place",
+                    "add a second member with the key: raftkms cluster add");
+        }
         return report;
     }
 

@@ -68,9 +68,11 @@ final class FileChecks {
         if (findings.stream().noneMatch(finding -> finding.check().equals(KEYS))) {
             findings.add(Finding.pass(
                     KEYS,
-                    configuration.keys().size() + " consensus and "
-                            + configuration.identityFiles().size()
-                            + " connection keys: whole, and private to this user"));
+                    configuration.isWitness() && configuration.keys().isEmpty()
+                            ? "none: this member is a witness"
+                            : configuration.keys().size() + " consensus and "
+                                    + configuration.identityFiles().size()
+                                    + " connection keys: whole, and private to this user"));
         }
         try {
             if (isWithout(findings, IDENTITY)) {

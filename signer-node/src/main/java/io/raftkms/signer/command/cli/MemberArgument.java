@@ -25,19 +25,35 @@ import org.bouncycastle.util.IPAddress;
 import picocli.CommandLine.ParameterException;
 
 /**
- * One {@code --member}: {@code NAME=HOST[:RAFT[,PEER]][,listen=BIND][,http=PORT]}.
+ * One {@code --member}: {@code NAME=HOST[:RAFT[,PEER]][,listen=BIND][,http=PORT][,site=SITE][,witness]}.
  *
  * @param bind address to bind to, if it differs from the host
  * @param httpPort port of the read side, if it is not the default
+ * @param site the place that the member can fail with
+ * @param witness whether it votes without keys and links
  */
 record MemberArgument(
-        String name, String host, int raftPort, int peerPort, Optional<String> bind, OptionalInt httpPort) {
-    static final String FORM = "NAME=HOST[:RAFT[,PEER]][,listen=BIND][,http=PORT]";
+        String name,
+        String host,
+        int raftPort,
+        int peerPort,
+        Optional<String> bind,
+        OptionalInt httpPort,
+        Optional<String> site,
+        boolean witness) {
+    static final String FORM = "NAME=HOST[:RAFT[,PEER]][,listen=BIND][,http=PORT][,site=SITE][,witness]";
     static final int DEFAULT_RAFT_PORT = 26670;
 
     private static final String LISTEN = "listen=";
     private static final String HTTP = "http=";
+    private static final String SITE = "site=";
+    private static final String WITNESS = "witness";
     private static final String HOST_FORM = "[A-Za-z0-9_.-]{1,253}|[0-9A-Fa-f:.]{2,64}";
+
+    /** For a member with keys and without a site. */
+    MemberArgument(String name, String host, int raftPort, int peerPort, Optional<String> bind, OptionalInt httpPort) {
+        this(name, host, raftPort, peerPort, bind, httpPort, Optional.empty(), false);
+    }
 
     /**
      * Reads the argument.
@@ -55,18 +71,27 @@ record MemberArgument(
         int peerPort = address.port() + 1;
         Optional<String> bind = Optional.empty();
         OptionalInt httpPort = OptionalInt.empty();
+        Optional<String> site = Optional.empty();
+        boolean witness = false;
         for (String part : parts.subList(1, parts.size())) {
             if (part.startsWith(LISTEN)) {
                 bind = Optional.of(host(part.substring(LISTEN.length())));
             } else if (part.startsWith(HTTP)) {
                 httpPort = OptionalInt.of(port(part.substring(HTTP.length())));
+            } else if (part.startsWith(SITE)) {
+                site = Optional.of(part.substring(SITE.length()));
+                require(
+                        site.get().matches(ClusterSettings.SITE_FORM),
+                        "\"" + site.get() + "\" is not a site: 1-32 of a-z, 0-9 and hyphen");
+            } else if (part.equals(WITNESS)) {
+                witness = true;
             } else {
                 peerPort = port(part);
             }
         }
         require(peerPort <= 65535, "the port after " + address.port() + " does not exist; give the peer port");
         require(peerPort != address.port(), "Raft and peer port of " + name + " are both " + peerPort);
-        return new MemberArgument(name, address.host(), address.port(), peerPort, bind, httpPort);
+        return new MemberArgument(name, address.host(), address.port(), peerPort, bind, httpPort, site, witness);
     }
 
     private static SocketAddressText address(String text) {
@@ -90,7 +115,8 @@ record MemberArgument(
     private static int port(String text) {
         require(
                 text.matches("[0-9]{1,5}"),
-                "\"" + text + "\" is not a port, nor " + LISTEN + "BIND, nor " + HTTP + "PORT");
+                "\"" + text + "\" is not a port, nor " + LISTEN + "BIND, nor " + HTTP + "PORT, nor " + SITE
+                        + "SITE, nor " + WITNESS);
         int port = Integer.parseInt(text);
         require(port >= 1 && port <= 65535, port + " is not a port: 1 to 65535");
         return port;
@@ -139,6 +165,9 @@ record MemberArgument(
          * @throws IllegalArgumentException saying what clashes and what to write instead
          */
         List<MemberPlan> plan(List<MemberArgument> members) {
+            require(
+                    !members.stream().allMatch(MemberArgument::witness),
+                    "all members are witnesses, so nobody could sign");
             if (members.size() > 1) {
                 members.forEach(MemberPlans::requireReachable);
             }
@@ -171,12 +200,13 @@ record MemberArgument(
 
         private MemberPlan plan(MemberArgument member) {
             return new MemberPlan(
-                    newId(member.name(), random),
+                    member.witness() ? newWitnessId(member.name()) : newId(member.name(), random),
                     member.host(),
                     member.raftPort(),
                     member.peerPort(),
                     member.bind(),
-                    httpPort(member));
+                    httpPort(member),
+                    member.site());
         }
 
         private void keep(MemberArgument other) {
@@ -236,7 +266,13 @@ record MemberArgument(
         static MemberId newId(String name, SecureRandom random) {
             byte[] nonce = new byte[NONCE_BYTES];
             random.nextBytes(nonce);
-            return new MemberId(name, HexFormat.of().formatHex(nonce));
+            MemberId id = new MemberId(name, HexFormat.of().formatHex(nonce));
+            return id.isWitness() ? newId(name, random) : id;
+        }
+
+        private MemberId newWitnessId(String name) {
+            String drawn = newId(name, random).nonce();
+            return new MemberId(name, MemberId.WITNESS_PREFIX + drawn.substring(MemberId.WITNESS_PREFIX.length()));
         }
     }
 
@@ -324,6 +360,9 @@ record MemberArgument(
             MemberId id = MemberId.parse(text.substring(0, equals));
             MemberArgument address = MemberArgument.parse(id.name() + text.substring(equals));
             MemberPlans.requireReachable(address);
+            require(
+                    id.isWitness() || !address.witness(),
+                    id + " was not made as a witness: make a new home with ," + WITNESS);
             return new JoiningMember(id, address);
         }
 

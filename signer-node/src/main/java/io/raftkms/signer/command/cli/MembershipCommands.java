@@ -145,6 +145,11 @@ final class MembershipCommands {
                         MessageCode.GROUP_CHANGE_FAILED,
                         "a member named " + argument.name() + " is already configured: give the new one another name");
             }
+            require(!(listener && argument.witness()), "a witness votes, so it cannot be a --listener");
+            require(
+                    !like.isWitness() || listener || argument.witness(),
+                    like.file()
+                            + " is of a witness and names no chains or keys: give -c the file of a member with keys");
             Path home = environment.path(out);
             Path ca = environment.path(authority);
             // The places where homes usually are: next to a known home, next to the new one, next to the CA, and here.
@@ -307,8 +312,10 @@ final class MembershipCommands {
             requireOneOfBoth(before, joiner);
             String name = joiner.id().name();
             GroupReport added = change(connection, "/v1/group/add", joiner.request(listener));
-            GroupReport removed =
-                    change(connection, "/v1/group/remove", new RemoveMemberRequest(old, listener ? null : name));
+            GroupReport removed = change(
+                    connection,
+                    "/v1/group/remove",
+                    new RemoveMemberRequest(old, listener || joiner.id().isWitness() ? null : name));
             GroupReport report = removed.after(added);
             result.print(
                     report,
@@ -382,11 +389,16 @@ final class MembershipCommands {
      * @param already what to say instead if there was nothing left to do
      */
     private static void print(String done, String already, GroupReport report, PrintWriter out) {
+        List<String> witnesses = report.witnesses() == null ? List.of() : report.witnesses();
         out.println((report.already() ? already : done + ", after " + report.milliseconds() + " ms") + ". Voters: "
                 + String.join(", ", report.voters())
+                + (witnesses.isEmpty() ? "" : "; witnesses among them: " + String.join(", ", witnesses))
                 + (report.listeners().isEmpty() ? "" : "; listeners: " + String.join(", ", report.listeners())));
         if (report.already()) {
             return;
+        }
+        if (!witnesses.isEmpty() && report.voters().size() - witnesses.size() == 1) {
+            out.println(NewClusterCommand.ONE_WITH_KEY);
         }
         if (report.voters().size() % 2 == 0) {
             out.println(NewClusterCommand.evenNumber(report.voters().size()) + " Continue to an odd number.");

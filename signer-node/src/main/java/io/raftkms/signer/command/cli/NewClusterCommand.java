@@ -35,6 +35,9 @@ import picocli.CommandLine.Option;
 
 /** The options of commands that make a cluster, and the homes that follow from them. */
 abstract class NewClusterCommand extends BaseCommand {
+    /** For an operator whose other voters are all witnesses. */
+    static final String ONE_WITH_KEY = "Only one member has the key: if it fails, nothing is signed until it is back.";
+
     private static final int MAX_MEMBERS = 9;
 
     @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain to sign on.")
@@ -46,7 +49,7 @@ abstract class NewClusterCommand extends BaseCommand {
             paramLabel = MemberArgument.FORM,
             description =
                     "A member, its advertised host, and its ports: RAFT is 26670, PEER is RAFT+1 unless given. BIND"
-                            + " is the address to bind to where it differs from HOST.")
+                            + " is the address to bind to where it differs from HOST. SITE names its data center, for drills. A witness votes, but gets no key and no link.")
     private List<String> members;
 
     @Option(
@@ -67,7 +70,8 @@ abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "Key to import into every home: priv_validator_key.json, or a softsign key file of tmkms.")
+            description =
+                    "Key to import into every home but those of witnesses: priv_validator_key.json, or a softsign key file of tmkms.")
     private Path key;
 
     @Option(
@@ -243,7 +247,15 @@ abstract class NewClusterCommand extends BaseCommand {
 
         /** A member of {@link Json}. */
         record Member(
-                String name, String nonce, String home, String host, int raftPort, int peerPort, String httpListen) {}
+                String name,
+                String nonce,
+                String home,
+                String host,
+                int raftPort,
+                int peerPort,
+                String httpListen,
+                String site,
+                boolean witness) {}
 
         Json json() {
             List<Member> members = plan.members().stream()
@@ -254,7 +266,9 @@ abstract class NewClusterCommand extends BaseCommand {
                             member.host(),
                             member.raftPort(),
                             member.peerPort(),
-                            "127.0.0.1:" + member.httpPort()))
+                            "127.0.0.1:" + member.httpPort(),
+                            member.site().orElse(null),
+                            member.id().isWitness()))
                     .toList();
             return new Json(
                     plan.clusterId(),
@@ -282,6 +296,12 @@ abstract class NewClusterCommand extends BaseCommand {
             } else if (plan.members().size() % 2 == 0) {
                 out.println(evenNumber(plan.members().size()));
             }
+            long withKeys = plan.members().stream()
+                    .filter(member -> !member.id().isWitness())
+                    .count();
+            if (withKeys == 1 && plan.members().size() > 1) {
+                out.println(ONE_WITH_KEY);
+            }
             plan.members().forEach(member -> printMember(out, member));
             plan.relayPlan().ifPresent(relay -> {
                 out.println();
@@ -298,13 +318,14 @@ abstract class NewClusterCommand extends BaseCommand {
         private void printMember(PrintWriter out, MemberPlan member) {
             String home = Text.shellWord(home(member));
             String target = "raftkms-" + member.id().name();
+            String role = member.id().isWitness() ? "Witness " : "Member ";
             out.println();
             if (SocketAddressText.isLoopback(member.host())) {
-                out.println("Member " + member.id().name() + " on this machine: ports " + member.raftPort() + " and "
+                out.println(role + member.id().name() + " on this machine: ports " + member.raftPort() + " and "
                         + member.peerPort() + " on loopback; its home " + home + " stays where it is");
                 return;
             }
-            out.println("Member " + member.id().name() + " on " + member.host() + ": ports " + member.raftPort()
+            out.println(role + member.id().name() + " on " + member.host() + ": ports " + member.raftPort()
                     + " and " + member.peerPort() + " open to the other members only"
                     + (plan.relay().isPresent() ? ", and " + member.peerPort() + " to the relay" : ""));
             out.println("  copy    scp -rp " + home + " "
@@ -332,11 +353,15 @@ abstract class NewClusterCommand extends BaseCommand {
                 out.println(
                         "  " + step++ + ". Import the key into each home before you copy it: raftkms softsign import"
                                 + " priv_validator_key.json HOME/" + plan.keyPath());
+                if (plan.members().stream().anyMatch(member -> member.id().isWitness())) {
+                    out.println("     A witness gets no key.");
+                }
             }
             out.println("  " + step++ + ". Copy the homes as above, and start the members: raftkms start -c"
                     + " HOME/raftkms.toml");
-            out.println("  " + step++ + ". On any member: raftkms state import -c HOME/raftkms.toml --chain-id " + chain
-                    + " priv_validator_state.json");
+            out.println("  " + step++ + ". On any member"
+                    + (plan.members().stream().anyMatch(member -> member.id().isWitness()) ? " with the key" : "")
+                    + ": raftkms state import -c HOME/raftkms.toml --chain-id " + chain + " priv_validator_state.json");
             out.println("     If the key has never signed: raftkms state init -c HOME/raftkms.toml --chain-id " + chain
                     + " --new-chain");
             out.println("  " + step++ + ". raftkms cluster status -c HOME/raftkms.toml says READY.");

@@ -54,9 +54,17 @@ public record Growth(
      * A new member.
      *
      * @param bind null if it is the same as the host
+     * @param site null if it has none
      */
     public record Member(
-            String name, String nonce, String host, int raftPort, int peerPort, String bind, int httpPort) {
+            String name,
+            String nonce,
+            String host,
+            int raftPort,
+            int peerPort,
+            String bind,
+            int httpPort,
+            String site) {
         public static Member of(MemberPlan plan) {
             return new Member(
                     plan.id().name(),
@@ -65,23 +73,32 @@ public record Growth(
                     plan.raftPort(),
                     plan.peerPort(),
                     plan.bind().orElse(null),
-                    plan.httpPort());
+                    plan.httpPort(),
+                    plan.site().orElse(null));
         }
 
         MemberPlan plan() {
             return new MemberPlan(
-                    new MemberId(name, nonce), host, raftPort, peerPort, Optional.ofNullable(bind), httpPort);
+                    new MemberId(name, nonce),
+                    host,
+                    raftPort,
+                    peerPort,
+                    Optional.ofNullable(bind),
+                    httpPort,
+                    Optional.ofNullable(site));
         }
 
         /** Whether both are the same member. Ignores the nonce, which differs each time. */
         boolean isSameMember(MemberPlan other) {
-            return equals(of(new MemberPlan(
-                    new MemberId(other.id().name(), nonce),
-                    other.host(),
-                    other.raftPort(),
-                    other.peerPort(),
-                    other.bind(),
-                    other.httpPort())));
+            return plan().id().isWitness() == other.id().isWitness()
+                    && equals(of(new MemberPlan(
+                            new MemberId(other.id().name(), nonce),
+                            other.host(),
+                            other.raftPort(),
+                            other.peerPort(),
+                            other.bind(),
+                            other.httpPort(),
+                            other.site())));
         }
     }
 

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -96,6 +97,20 @@ public final class ClusterHomes {
         public String keyPath() {
             return HomeLayout.consensusKey(chainId);
         }
+
+        /** The site of each member that has one. */
+        Map<MemberId, String> sites() {
+            Map<MemberId, String> sites = new HashMap<>();
+            members.forEach(member -> member.site().ifPresent(site -> sites.put(member.id(), site)));
+            return sites;
+        }
+
+        private MemberPlan firstWithKeys() {
+            return members.stream()
+                    .filter(member -> !member.id().isWitness())
+                    .findFirst()
+                    .orElseThrow();
+        }
     }
 
     /**
@@ -104,9 +119,21 @@ public final class ClusterHomes {
      * @param host advertised name or address
      * @param bind address to bind to, if it differs from the host
      * @param httpPort port of its read side on loopback
+     * @param site the place that it can fail with
      */
     public record MemberPlan(
-            MemberId id, String host, int raftPort, int peerPort, Optional<String> bind, int httpPort) {
+            MemberId id,
+            String host,
+            int raftPort,
+            int peerPort,
+            Optional<String> bind,
+            int httpPort,
+            Optional<String> site) {
+        /** For a member without a site. */
+        public MemberPlan(MemberId id, String host, int raftPort, int peerPort, Optional<String> bind, int httpPort) {
+            this(id, host, raftPort, peerPort, bind, httpPort, Optional.empty());
+        }
+
         MemberSettings.Member settings(boolean listener) {
             return new MemberSettings.Member(id, host, raftPort, peerPort, listener);
         }
@@ -132,7 +159,7 @@ public final class ClusterHomes {
     /**
      * Writes the homes of a cluster on one chain.
      *
-     * @param key the consensus key for every home, if it is known already
+     * @param key the consensus key for every home but those of witnesses, if it is known already
      * @param origin where the keys of the cluster come from, if it takes them over from another one
      * @return the CA's certificate fingerprint
      * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
@@ -145,6 +172,9 @@ public final class ClusterHomes {
         return write(plan, origin, Optional.empty(), directory, (member, home) -> {
             NewFiles.writeReadable(
                     home.resolve(HomeLayout.CONFIGURATION), NewConfiguration.forNewCluster(plan, member, format));
+            if (member.id().isWitness()) {
+                return;
+            }
             if (NoiseIdentities.areNeeded(plan)) {
                 shared.write(Path.of(HomeLayout.CONNECTION_KEY), home);
             } else {
@@ -194,12 +224,12 @@ public final class ClusterHomes {
     /** The configuration of the first grown member, so that it can be checked before anything is written. */
     public static Configuration configuration(ClusterPlan plan, Configuration like, Map<String, String> validators)
             throws IOException {
-        return grown(plan, like, validators, plan.members().get(0)).configuration();
+        return grown(plan, like, validators, plan.firstWithKeys()).configuration();
     }
 
     /** Keys that {@link #grow} does not copy, because the configuration names them by absolute paths on the host. */
     public static List<Path> keysOutsideHome(ClusterPlan plan, Configuration like) throws IOException {
-        return grown(plan, like, Map.of(), plan.members().get(0)).keysOutsideHome();
+        return grown(plan, like, Map.of(), plan.firstWithKeys()).keysOutsideHome();
     }
 
     private static Derived grown(ClusterPlan plan, Configuration like, Map<String, String> validators, MemberPlan self)
@@ -214,6 +244,7 @@ public final class ClusterHomes {
                 "of a cluster that was one member before",
                 plan.clusterId(),
                 plan.members().stream().map(member -> member.settings(false)).toList(),
+                plan.sites(),
                 false,
                 self);
     }

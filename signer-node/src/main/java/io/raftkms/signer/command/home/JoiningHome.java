@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.home;
 
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.Identity;
 import io.raftkms.signer.command.home.ClusterHomes.MemberPlan;
@@ -16,8 +17,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** Writes the home of a member that will join a running cluster, modelled on the configuration of an existing member. */
@@ -33,7 +36,7 @@ public final class JoiningHome {
      * @param authority the cluster's CA. The new member trusts every CA in its ca.pem. It refuses the certificates that
      *     are listed in a revoked.txt next to this ca.pem or next to that of the other member
      * @param like configuration of an existing member; the new one takes over its chains and validator nodes, unless it
-     *     is a listener
+     *     is a listener or a witness
      * @return paths of the consensus keys that must be added to the new home, relative to it
      * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
      */
@@ -51,9 +54,11 @@ public final class JoiningHome {
         ClusterSettings cluster = like.cluster().orElseThrow();
         List<MemberSettings.Member> members = new ArrayList<>(cluster.members());
         members.add(joiner.settings(listener));
+        Map<MemberId, String> sites = new HashMap<>(cluster.sites());
+        joiner.site().ifPresent(site -> sites.put(joiner.id(), site));
         String template = Files.readString(like.file(), StandardCharsets.UTF_8);
         Derived made = NewConfiguration.basedOn(
-                like, template, "made to join a running cluster", cluster.id(), members, true, joiner);
+                like, template, "made to join a running cluster", cluster.id(), members, sites, true, joiner);
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             Path home = staged.path();
             NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));

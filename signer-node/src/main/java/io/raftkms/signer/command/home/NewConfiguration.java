@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.home;
 
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
 import io.raftkms.signer.command.home.ClusterHomes.ClusterPlan;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -34,7 +36,7 @@ public final class NewConfiguration {
      * signed more.
      */
     private static final Pattern OLD_STATE = Pattern.compile("\\s*\"?state_file\"?\\s*=.*");
-    /** Tables that a listener does not use, since it has neither keys nor links. */
+    /** Tables that listeners and witnesses do not use, since they have neither keys nor links. */
     private static final Set<String> OF_SIGNING = Set.of("chain", "validator", "providers");
     /**
      * An anchor file outside of the home. If two members wrote to one anchor, each would make the other's audit look
@@ -48,6 +50,10 @@ public final class NewConfiguration {
     static String forNewCluster(ClusterPlan cluster, MemberPlan self, SoftsignFormat format) {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
+        if (self.id().isWitness()) {
+            return toml.append("# This member is a witness: it has no chains, validator nodes or keys.\n")
+                    .toString();
+        }
         toml.append("[[chain]]\n");
         append(toml, "id", cluster.chainId());
         toml.append("key_format = { type = \"hex\" }\n");
@@ -95,11 +101,11 @@ public final class NewConfiguration {
         if (allowEven) {
             toml.append("allow_even = true\n");
         }
-        members.forEach(member -> appendMember(toml, member.settings(false)));
+        members.forEach(member -> appendMember(toml, member.settings(false), member.site()));
         appendHttp(toml, self);
     }
 
-    private static void appendMember(StringBuilder toml, MemberSettings.Member member) {
+    private static void appendMember(StringBuilder toml, MemberSettings.Member member, Optional<String> site) {
         toml.append("\n[[cluster.member]]\n");
         append(toml, "name", member.id().name());
         append(toml, "nonce", member.id().nonce());
@@ -109,6 +115,10 @@ public final class NewConfiguration {
         if (member.listener()) {
             toml.append("listener = true\n");
         }
+        if (member.id().isWitness()) {
+            toml.append("witness = true\n");
+        }
+        site.ifPresent(name -> append(toml, "site", name));
     }
 
     private static void appendHttp(StringBuilder toml, MemberPlan self) {
@@ -158,6 +168,7 @@ public final class NewConfiguration {
             String purpose,
             String clusterId,
             List<MemberSettings.Member> members,
+            Map<MemberId, String> sites,
             boolean anyNumber,
             MemberPlan self)
             throws IOException {
@@ -180,16 +191,17 @@ public final class NewConfiguration {
         if (anyNumber) {
             toml.append("# The replicated membership, not this file, decides who votes.\nallow_even = true\n");
         }
-        members.forEach(member -> appendMember(toml, member));
+        members.forEach(member -> appendMember(toml, member, Optional.ofNullable(sites.get(member.id()))));
         appendHttp(toml, self);
-        boolean listener = members.stream().anyMatch(member -> member.id().equals(self.id()) && member.listener());
+        boolean keyless = self.id().isWitness()
+                || members.stream().anyMatch(member -> member.id().equals(self.id()) && member.listener());
         boolean keeps = false;
         for (String line :
                 ANCHOR_ELSEWHERE.matcher(template).replaceFirst("$1").lines().toList()) {
             Matcher header = HEADER.matcher(line);
             if (header.matches()) {
                 String table = header.group(1);
-                keeps = !OF_ONE_HOST.contains(table) && !(listener && OF_SIGNING.contains(table));
+                keeps = !OF_ONE_HOST.contains(table) && !(keyless && OF_SIGNING.contains(table));
             }
             if (keeps && !OLD_STATE.matcher(line).matches()) {
                 toml.append(line).append('\n');

@@ -35,6 +35,7 @@ import java.util.Optional;
  * @param links which members dial the validator nodes
  * @param neverLeader whether this member stays out of elections
  * @param warmUp whether to run the code for signatures in advance until the JVM has compiled it
+ * @param sites the site of each member that has one
  */
 public record ClusterSettings(
         String id,
@@ -45,11 +46,15 @@ public record ClusterSettings(
         boolean allowEven,
         LinkMode links,
         boolean neverLeader,
-        boolean warmUp) {
+        boolean warmUp,
+        Map<MemberId, String> sites) {
     /**
      * Prefix of the ids of clusters of one. Only a member with such an id may run without a {@code [cluster]} table.
      */
     public static final String PREFIX_OF_ONE = "single-";
+
+    /** What the name of a site looks like, as a regular expression. */
+    public static final String SITE_FORM = "[a-z0-9-]{1,32}";
 
     static final ValueType<String> CLUSTER_ID =
             ValueTypes.matching("1-64 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,64}");
@@ -125,6 +130,12 @@ public record ClusterSettings(
 
     public ClusterSettings {
         members = List.copyOf(members);
+        sites = Map.copyOf(sites);
+    }
+
+    /** This member's own site; empty if it has none. */
+    public Optional<String> site() {
+        return Optional.ofNullable(sites.get(self.id()));
     }
 
     /**
@@ -135,7 +146,7 @@ public record ClusterSettings(
         List<Member> all = newest.stream()
                 .map(member -> member.id().equals(self.id()) ? self : member)
                 .toList();
-        return new ClusterSettings(id, all, self, bind, timeouts, true, links, neverLeader, warmUp);
+        return new ClusterSettings(id, all, self, bind, timeouts, true, links, neverLeader, warmUp, sites);
     }
 
     /**
@@ -171,6 +182,12 @@ public record ClusterSettings(
                         voters + " voters tolerate no more failures than " + (voters - 1)
                                 + "; add or remove one, or set allow_even = true");
             }
+            if (voters > 0
+                    && members.stream()
+                            .map(Entry::value)
+                            .allMatch(one -> one.listener() || one.id().isWitness())) {
+                section.problem(MEMBERS, CONFLICT, "all voters are witnesses, so nobody could sign");
+            }
             if (voters == 1 && section.read(NEVER_LEADER).orElse(false)) {
                 section.problem(
                         NEVER_LEADER, CONFLICT, "the cluster has only one voter, so no other member could lead");
@@ -187,7 +204,16 @@ public record ClusterSettings(
                 section.value(ALLOW_EVEN),
                 section.value(LINKS),
                 section.value(NEVER_LEADER),
-                section.value(WARM_UP)));
+                section.value(WARM_UP),
+                sitesOf(members)));
+    }
+
+    private static Map<MemberId, String> sitesOf(List<Entry<Member>> members) {
+        Map<MemberId, String> sites = new HashMap<>();
+        members.forEach(entry -> entry.section()
+                .read(ClusterMemberTable.SITE)
+                .ifPresent(site -> sites.put(entry.value().id(), site)));
+        return sites;
     }
 
     private static Optional<Timeouts> readTimeouts(Section section) {
@@ -325,22 +351,50 @@ public record ClusterSettings(
                 "The member replicates the log but has no vote: it never leads or signs, and has no keys or links. For a"
                         + " third site, or for audit.");
 
+        static final Key<Boolean> WITNESS = Key.unset(
+                "witness",
+                ValueTypes.bool(),
+                "by `nonce`",
+                "The member votes, but has no keys or links and signs nothing: for a small third site. The role is fixed"
+                        + " when the home is made, by a nonce that begins with `" + MemberId.WITNESS_PREFIX
+                        + "`; this key must agree with it.");
+        static final Key<String> SITE = Key.unset(
+                "site",
+                ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
+                "none",
+                "The data center or other place that the member can fail with, for `raftkms drill site`. Each member"
+                        + " takes its site from its own file.");
+
         static final Table TABLE = new Table(
                 "[[cluster.member]]",
                 "One for each member, this one included; the same on all members. They count at the first start. After a"
                         + " change of membership a member starts with the one in its `data/members.json`, until you edit"
                         + " these tables.",
-                List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER));
+                List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
 
         private ClusterMemberTable() {}
 
         static Optional<Member> read(Section section) {
+            section.read(NONCE).ifPresent(nonce -> checkRole(section, nonce.startsWith(MemberId.WITNESS_PREFIX)));
             return section.ifSound(() -> new Member(
                     new MemberId(section.value(NAME), section.value(NONCE)),
                     section.value(HOST_KEY),
                     section.value(RAFT_PORT),
                     section.value(PEER_PORT),
                     section.value(LISTENER)));
+        }
+
+        private static void checkRole(Section section, boolean witness) {
+            if (section.read(WITNESS).orElse(witness) != witness) {
+                section.problem(
+                        WITNESS,
+                        CONFLICT,
+                        "this member was made as " + (witness ? "a witness" : "a member with keys")
+                                + ", and its role cannot change; raftkms cluster replace puts one of the other kind in its place");
+            }
+            if (witness && section.read(LISTENER).orElse(false)) {
+                section.problem(LISTENER, CONFLICT, "a witness votes, so it cannot be a listener");
+            }
         }
     }
 }

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A valid raftkms.toml or tmkms.toml. All paths are absolute.
@@ -130,7 +131,17 @@ public record Configuration(
         return cluster.map(settings -> settings.self().listener()).orElse(false);
     }
 
-    /** The same without what a listener does not use: chains, validator nodes and keys. */
+    /** Whether this member is a witness: a voter without keys and links. */
+    public boolean isWitness() {
+        return cluster.map(settings -> settings.self().id().isWitness()).orElse(false);
+    }
+
+    /** Whether this member has neither keys nor links, whatever the file says about them. */
+    public boolean isKeyless() {
+        return isListener() || isWitness();
+    }
+
+    /** The same without what a listener or a witness does not use: chains, validator nodes and keys. */
     public Configuration withoutSigning() {
         return new Configuration(file, cluster, tls, http, admin, log, audit, disk, List.of(), List.of(), List.of());
     }
@@ -201,6 +212,16 @@ public record Configuration(
                 .ifPresent(cluster -> file.read(HTTP).ifPresent(http -> reportOwnPort(file, cluster, http.listen())));
         Consistency consistency = new Consistency(file);
         consistency.check();
+        if (file.read(CLUSTER)
+                .filter(cluster -> cluster.self().id().isWitness())
+                .isPresent()) {
+            Stream.of(VALIDATOR, PROVIDERS)
+                    .filter(file::has)
+                    .forEach(
+                            unused -> file.notice(
+                                    unused,
+                                    "this member is a witness and uses no keys or links: remove this, and shred any key on its host"));
+        }
         return file.ifSound(() -> new Configuration(
                 file.reading().file(),
                 file.read(CLUSTER),

@@ -19,7 +19,8 @@ import java.util.function.Function;
 public final class ReloadRules {
     private static final Set<Table> WHOLE_TABLES =
             Set.of(ChainSettings.TABLE, KeyFormatTable.TABLE, ValidatorSettings.TABLE);
-    private static final Set<Key<?>> SINGLE_KEYS = Set.of(ClusterSettings.LINKS, LogSettings.LEVEL);
+    private static final Set<Key<?>> SINGLE_KEYS =
+            Set.of(ClusterSettings.LINKS, ClusterSettings.ClusterMemberTable.SITE, LogSettings.LEVEL);
 
     /** A setting that only a start reads. */
     private record Fixed(String name, Function<Configuration, Object> value) {}

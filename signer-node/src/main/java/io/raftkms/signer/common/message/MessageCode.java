@@ -436,6 +436,12 @@ public enum MessageCode {
             "New member's version is too old",
             "The cluster writes log entries that the new member's version cannot read; it would halt at the first one.",
             "Install the other members' version of raftkms on it, start it, and run the same command again."),
+    WITNESS_REFUSED(
+            2712,
+            ExitCode.REFUSED,
+            "Not through a witness",
+            "A witness has no key and is trusted less. Commands that let a key sign, hand out a signature or add a member are not taken from it.",
+            "Run the command on a member that has the key."),
     GROWTH_REFUSED(
             2709,
             ExitCode.REFUSED,

@@ -81,7 +81,13 @@ public record ClusterReport(
             boolean reachable,
             Long lastHeardMs,
             Long behind,
-            MemberFacts facts) {}
+            MemberFacts facts) {
+        /** Whether it votes without keys and links; known even if it does not answer, and in the JSON too. */
+        @JsonProperty("witness")
+        public boolean witness() {
+            return nonce != null && nonce.startsWith(MemberId.WITNESS_PREFIX);
+        }
+    }
 
     /**
      * A key that is enrolled on a chain, but that no member has in its configuration. Usually the chain has ended, or

@@ -207,7 +207,10 @@ public final class ClusterView {
         if (joiner.isPresent() && !isInLog()) {
             return joiner.map(NotReady::toBeAdded);
         }
-        if (member.group().listeners().contains(member.self())) {
+        if (leader(now).filter(MemberId::isWitness).isPresent()) {
+            return leader(now).map(NotReady::witnessLeads);
+        }
+        if (member.self().isWitness() || member.group().listeners().contains(member.self())) {
             return NotReady.ofListener(leader(now), member.status());
         }
         List<KeyId> configured = configuredKeys.get();

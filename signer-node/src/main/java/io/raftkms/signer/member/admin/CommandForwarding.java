@@ -52,6 +52,11 @@ public final class CommandForwarding implements RouteGroup {
 
     private void forward(RoutingContext context) {
         String path = context.normalizedPath();
+        Optional<AdminReply> refusal = ForwardedCommands.refusalWhileWitnessLeads(member, path);
+        if (refusal.isPresent()) {
+            AdminRoutes.send(context, refusal.get());
+            return;
+        }
         Optional<MemberId> leader = ForwardedCommands.include(path) ? otherLeader() : Optional.empty();
         if (leader.isEmpty()) {
             context.next();
@@ -142,7 +147,10 @@ public final class CommandForwarding implements RouteGroup {
      *
      * <p>A command is taken only if it is listed here. What lowers a mark or opens a seal is not: {@code state lower},
      * {@code state recover}, and an import for a sealed key. A stolen certificate must not be enough for that, so these
-     * need the leader's own socket. What lets a key sign is taken only from voters, which have the keys themselves.
+     * need the leader's own socket. What lets a key sign is taken only from voters that have the keys themselves.
+     *
+     * <p>A witness is known by the id in its certificate. It may not pass on an export either, which contains a
+     * signature, nor add a member, which could be its own second identity.
      *
      * <p>Nothing is ever passed on from here, so a call cannot go round in circles.
      */
@@ -159,6 +167,14 @@ public final class CommandForwarding implements RouteGroup {
                 "/v1/transfer",
                 "/v1/step-down",
                 "/v1/group/add",
+                "/v1/group/remove",
+                "/v1/group/finalize-upgrade");
+
+        private static final Set<String> FROM_WITNESSES = Set.of(
+                "/v1/state/raise",
+                "/v1/pause",
+                "/v1/transfer",
+                "/v1/step-down",
                 "/v1/group/remove",
                 "/v1/group/finalize-upgrade");
 
@@ -192,6 +208,20 @@ public final class CommandForwarding implements RouteGroup {
             return FROM_VOTERS.contains(path) || FROM_MEMBERS.contains(path);
         }
 
+        /** A witness that leads has no key to check a command against, and must not let one sign. */
+        static Optional<AdminReply> refusalWhileWitnessLeads(ClusterMember member, String path) {
+            boolean needsKey =
+                    (path.startsWith("/v1/state/") || FROM_VOTERS.contains(path)) && !FROM_WITNESSES.contains(path);
+            return needsKey && member.self().isWitness() && member.leadership().role() == Leadership.Role.LEADER
+                    ? Optional.of(
+                            AdminReply.failed(
+                                    AdminRoutes.CONFLICT,
+                                    MessageCode.NO_LEADER,
+                                    "the witness " + member.self().name()
+                                            + " leads until a member with the key takes over; then run the command on such a member"))
+                    : Optional.empty();
+        }
+
         /**
          * Carries out the command in the call.
          *
@@ -201,7 +231,9 @@ public final class CommandForwarding implements RouteGroup {
         public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
             return ForwardedCommand.read(request)
                     .filter(asked -> takes(caller, asked.path()))
-                    .flatMap(asked -> command(asked.path()).map(command -> run(caller, command, asked.body())))
+                    .flatMap(asked -> refusal(caller, asked.path())
+                            .map(CompletableFuture::completedFuture)
+                            .or(() -> command(asked.path()).map(command -> run(caller, command, asked.body()))))
                     .orElseGet(() -> CompletableFuture.completedFuture(AdminReply.NOT_TAKEN))
                     .thenApply(AdminJson::bytes);
         }
@@ -212,6 +244,18 @@ public final class CommandForwarding implements RouteGroup {
                     && (member.group().voters().contains(caller)
                             ? include(path)
                             : member.group().listeners().contains(caller) && FROM_MEMBERS.contains(path));
+        }
+
+        private Optional<AdminReply> refusal(MemberId caller, String path) {
+            if (!caller.isWitness() || FROM_WITNESSES.contains(path)) {
+                return refusalWhileWitnessLeads(member, path);
+            }
+            LOG.warn("refused command {} from the witness {}", path, caller.name());
+            return Optional.of(AdminReply.failed(
+                    AdminRoutes.CONFLICT,
+                    MessageCode.WITNESS_REFUSED,
+                    "the leader, " + member.self().name() + ", does not take this command from the witness "
+                            + caller.name()));
         }
 
         private Optional<AdminCommand<?>> command(String path) {

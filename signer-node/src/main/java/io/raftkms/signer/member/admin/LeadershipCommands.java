@@ -107,6 +107,10 @@ public final class LeadershipCommands implements RouteGroup {
      * links and forwarding requests.
      */
     public CompletableFuture<DrainReport> drain() {
+        if (member.self().isWitness()) {
+            throw new CommandException(
+                    MessageCode.DRAIN_REFUSED, "a witness hands leadership on by itself: there is nothing to drain");
+        }
         if (member.group().listeners().contains(member.self())) {
             throw new CommandException(MessageCode.DRAIN_REFUSED, "a listener never leads: there is nothing to drain");
         }

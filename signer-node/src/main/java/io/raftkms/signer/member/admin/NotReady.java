@@ -91,7 +91,13 @@ public record NotReady(String cause, String next) {
         return Optional.empty();
     }
 
-    /** A listener signs nothing; it is ready while it follows a leader. */
+    static NotReady witnessLeads(MemberId witness) {
+        return new NotReady(
+                "the witness " + witness.name() + " leads, and has no key",
+                "ask again in a moment; if this stays, raftkms start -c FILE on a member with the key");
+    }
+
+    /** A listener or a witness signs nothing; it is ready while it follows a leader. */
     static Optional<NotReady> ofListener(Optional<MemberId> leader, GroupStatus group) {
         return leader.isPresent() ? Optional.empty() : Optional.of(noLeader(group));
     }

@@ -439,6 +439,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
 
         private static boolean canSign(ClusterReport.Member member, LedgerReport.Key key) {
             return member.role().equals("listener")
+                    || member.witness()
                     || member.facts().keys().contains(new MemberFacts.Key(key.chainId(), key.publicKey(), true));
         }
 
@@ -487,6 +488,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                     .forEach(seen -> warnings.add(seen.holder() + " refuses the votes of node "
                             + seen.link().validator() + ", while another node's are signed: "
                             + seen.link().answers().reason()));
+            warnings.addAll(SiteWarnings.of(report));
             return List.copyOf(warnings);
         }
     }

@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Looks for another voter that could lead: one that answers and has applied nearly everything. Members are compared by
+ * Looks for another voter that could lead: one that is no witness, answers, and has applied nearly everything.
+ * Members are compared by
  * the number of enrolled keys with which they can sign. So a key that no member has keeps no member from leading.
  *
  * <p>Members are preferred that have disk space left, and that are kept from leading neither by an operator nor by their
@@ -60,6 +61,12 @@ public final class Successors {
         return ask().first(fits(ownCount()));
     }
 
+    /** Who should lead in place of a witness: a member with keys; while none is enrolled, any that could lead. */
+    public CompletableFuture<Optional<MemberId>> ofWitness() {
+        return withMoreKeys()
+                .thenCompose(found -> found.isPresent() ? CompletableFuture.completedFuture(found) : withAsManyKeys());
+    }
+
     /**
      * The next member in the order of their ids that could lead and signs with at least as many enrolled keys. If each
      * leader transfers leadership to it, everyone gets a turn.
@@ -90,7 +97,7 @@ public final class Successors {
         Answers answers = ask();
         return answers.first(fits(own)).thenApply(found -> {
             MemberFacts ofLeader = answers.all().get(leader.get());
-            return found.isEmpty() && ofLeader != null && count(ofLeader) < own;
+            return found.isEmpty() && (leader.get().isWitness() || ofLeader != null && count(ofLeader) < own);
         });
     }
 
@@ -121,7 +128,7 @@ public final class Successors {
     /** Whether this member could lead and signs with at least as many keys as this one; false if it does not answer. */
     public CompletableFuture<Boolean> canLead(MemberId one) {
         return MemberFacts.of(member, one, ANSWER)
-                .thenApply(facts -> fits(ownCount()).test(facts))
+                .thenApply(facts -> !one.isWitness() && fits(ownCount()).test(facts))
                 .exceptionally(unreachable -> false);
     }
 
@@ -151,7 +158,7 @@ public final class Successors {
         member.status().members().stream()
                 .filter(one -> one.role() != Leadership.Role.LISTENER)
                 .map(GroupStatus.Member::id)
-                .filter(id -> !id.equals(member.self()))
+                .filter(id -> !id.equals(member.self()) && !id.isWitness())
                 .forEach(id -> asked.put(id, MemberFacts.of(member, id, ANSWER)));
         return new Answers(asked);
     }

@@ -37,6 +37,9 @@ import org.slf4j.LoggerFactory;
  * <p>A member that leads against a reason transfers leadership as soon as another one is up to date and signs with as
  * many keys. This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are
  * in doubt never gets as far as Raft.
+ *
+ * <p>Nothing is signed while a witness leads, or while it alone has the newest entries. So it hurries: after the first
+ * leader it stands when none was heard for half the leaderless limit, and it hands over at the first chance.
  */
 final class Candidacy {
     enum Reason {
@@ -46,7 +49,8 @@ final class Candidacy {
         NOT_CALLED("another voter cannot call it"),
         NO_FILES("it can create no files in its data directory"),
         DRAINED("it is drained"),
-        CONFIGURED("its configuration says never_leader");
+        CONFIGURED("its configuration says never_leader"),
+        WITNESS("it is a witness");
 
         private final String text;
 
@@ -127,6 +131,9 @@ final class Candidacy {
         // Before Raft runs, nobody could have been elected.
         Duration runs = Duration.ofNanos(nanoTime.getAsLong() - raftSinceNanos);
         Duration limit = leaderless.multipliedBy(firstLeader.isDone() ? PATIENCE : PATIENCE_AT_START);
+        if (against.contains(Reason.WITNESS) && firstLeader.isDone()) {
+            limit = leaderless.dividedBy(2);
+        }
         return runs.compareTo(limit) >= 0 && member.sinceLeaderHeard().compareTo(limit) >= 0;
     }
 
@@ -144,7 +151,11 @@ final class Candidacy {
             decide();
             ask = !against.isEmpty() && leadership.leader().isPresent() && checks++ % CHECKS_PER_QUESTION == 0;
         }
-        if (ask && leadership.role() != Leadership.Role.LEADER) {
+        if (hasReason(Reason.WITNESS)) {
+            if (leadership.ready()) {
+                successors.ofWitness().thenAccept(this::handOn);
+            }
+        } else if (ask && leadership.role() != Leadership.Role.LEADER) {
             successors.leaderLacksKeysOfThisMember().thenAccept(this::isNeeded);
         } else if (ask && leadership.ready() && handsOn()) {
             successors.withAsManyKeys().thenAccept(this::handOn);
@@ -193,7 +204,7 @@ final class Candidacy {
             if (against.isEmpty() || member.leadership().role() != Leadership.Role.LEADER) {
                 return;
             }
-            twice = ready.isPresent() && ready.equals(next);
+            twice = ready.isPresent() && (ready.equals(next) || against.contains(Reason.WITNESS));
             next = ready;
             tell("it was elected although " + reasons() + "; "
                     + found.map(better -> better.name() + " takes over as soon as it is up to date")

@@ -2,6 +2,7 @@ package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.memory.DataSpace.RaftSpace;
@@ -100,16 +101,18 @@ final class MemberGauges {
                     List<GroupStatus.Member> voters = group.members().stream()
                             .filter(member -> member.role() != Leadership.Role.LISTENER)
                             .toList();
-                    long live = voters.stream()
+                    List<MemberId> live = voters.stream()
                             .filter(member -> member.role() == Leadership.Role.LEADER
                                     || member.lastHeard()
                                             .filter(ago -> ago.compareTo(leaderless) < 0)
                                             .isPresent())
-                            .count();
+                            .map(GroupStatus.Member::id)
+                            .toList();
+                    long withKeys = live.stream().filter(id -> !id.isWitness()).count();
                     int majority = voters.size() / 2 + 1;
                     // A single member never tolerates a failure, and an alert about that would never end.
                     if (voters.size() > 1) {
-                        readings.add(Math.max(0, live - majority));
+                        readings.add(Math.max(0, Math.min(live.size() - majority, withKeys - 1)));
                     }
                 }));
     }

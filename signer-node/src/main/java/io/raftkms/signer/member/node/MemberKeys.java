@@ -50,19 +50,21 @@ final class MemberKeys implements AutoCloseable {
             List<ChainSettings> chains)
             implements AutoCloseable {
         /**
-         * @param listener whether the running member is a listener; a listener has neither keys nor links, whatever the
-         *     file says
+         * @param keyless whether the running member is a listener or a witness; these have neither keys nor links,
+         *     whatever the file says
          * @param stores opens the consensus keys
          * @throws KeyFaultException if a key cannot be used; nothing is left open then
          */
-        static Loaded of(Configuration configuration, boolean listener, SecretFile secrets, KeyStores stores)
+        static Loaded of(Configuration configuration, boolean keyless, SecretFile secrets, KeyStores stores)
                 throws KeyFaultException {
-            if (listener
+            if (keyless
                     && !(configuration.keys().isEmpty()
                             && configuration.validators().isEmpty())) {
-                LOG.warn("this member is a listener without keys or links: ignoring [[validator]] and [providers]");
+                LOG.warn(
+                        "this member is a {} without keys or links: ignoring [[validator]] and [providers]",
+                        configuration.isWitness() ? "witness" : "listener");
             }
-            Configuration used = listener ? configuration.withoutSigning() : configuration;
+            Configuration used = keyless ? configuration.withoutSigning() : configuration;
             KeyRing ring = KeyRing.load(used.keys(), stores);
             try {
                 Map<KeyId, VerifiedKey> byId = new LinkedHashMap<>();

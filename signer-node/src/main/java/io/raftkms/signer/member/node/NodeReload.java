@@ -141,7 +141,7 @@ final class NodeReload {
 
     private Optional<MemberKeys.Loaded> loaded(Configuration next, List<Failure> faults, List<String> changed) {
         try {
-            MemberKeys.Loaded loaded = MemberKeys.Loaded.of(next, started.isListener(), secrets, stores);
+            MemberKeys.Loaded loaded = MemberKeys.Loaded.of(next, started.isKeyless(), secrets, stores);
             refuseNewlyFailing(loaded.selfTest(), faults, changed);
             refuseNewlyReused(loaded.reused(), faults);
             return Optional.of(loaded);

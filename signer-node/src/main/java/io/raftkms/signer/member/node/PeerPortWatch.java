@@ -55,6 +55,8 @@ final class PeerPortWatch {
     void check() {
         Set<MemberId> uncalled = new HashSet<>(member.membersUnableToCall());
         uncalled.retainAll(member.group().voters());
+        // A witness passes no requests on.
+        uncalled.removeIf(MemberId::isWitness);
         if (!uncalled.equals(told)) {
             tell(uncalled);
             told = uncalled;

@@ -185,7 +185,7 @@ public final class SignerNode implements AutoCloseable {
                 secrets,
                 DeviceNotes.of(configuration.dataDirectory()));
         MemberKeys keys = opened(new MemberKeys(
-                MemberKeys.Loaded.of(configuration, configuration.isListener(), secrets, stores), metrics));
+                MemberKeys.Loaded.of(configuration, configuration.isKeyless(), secrets, stores), metrics));
         keys.current().reused().forEach(ReusedKey::warn);
         for (KeyId key : keys.ids()) {
             configuration
@@ -223,6 +223,7 @@ public final class SignerNode implements AutoCloseable {
         transfer = new LeadershipTransfer(member, System::nanoTime);
         Candidacy candidacy = new Candidacy(member, successors, transfer, leaderless, System::nanoTime);
         candidacy.setReason(Candidacy.Reason.CONFIGURED, configuration.neverLeader());
+        candidacy.setReason(Candidacy.Reason.WITNESS, configuration.isWitness());
         candidacy.start(checks);
         DiskWatch disk = new DiskWatch(
                 candidacy,
@@ -442,7 +443,7 @@ public final class SignerNode implements AutoCloseable {
         // Here too, so that the admin side reports until the last request is answered. Closing twice does nothing.
         open.push(links);
         links.start();
-        if (!configuration.isListener()) {
+        if (!configuration.isKeyless()) {
             placement.start();
             new NearestMember(member, links::status, links::yieldToOtherMember).start(checks);
             keyWatch.start(checks);

@@ -9,6 +9,7 @@ import io.raftkms.signer.command.cli.PeerChecks.WrongHostCheck;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,8 @@ class WrongHostCheckTest {
             false,
             LinkMode.ALL,
             false,
-            true);
+            true,
+            Map.of());
 
     @Test
     void homeOnItsOwnHostIsNotWorthALine() {

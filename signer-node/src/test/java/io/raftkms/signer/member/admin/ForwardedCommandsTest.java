@@ -119,6 +119,27 @@ class ForwardedCommandsTest {
         assertNotTaken(ask(FakeMember.C, "/v1/state/init", NEW_CHAIN));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/state/init", "/v1/state/import", "/v1/resume", "/v1/state/export", "/v1/group/add"})
+    void witnessMayNotLetAKeySignNorGetASignatureNorAddAMember(String path) {
+        member.joins(FakeMember.WITNESS);
+
+        AdminReply reply = ask(FakeMember.WITNESS, path, NEW_CHAIN);
+
+        assertThat(AdminJson.read(reply.body(), FailureReport.class).failures())
+                .extracting(FailureReport.One::code)
+                .containsExactly(MessageCode.WITNESS_REFUSED.code());
+        assertThat(member.submitted).isEmpty();
+    }
+
+    @Test
+    void witnessMayPause() {
+        member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        member.joins(FakeMember.WITNESS);
+
+        assertThat(ask(FakeMember.WITNESS, "/v1/pause", PAUSE).status()).isEqualTo(200);
+    }
+
     @Test
     void strangersCommandNothing() {
         assertNotTaken(ask(new MemberId("d", "0d0d0d0d0d0d0d0d"), "/v1/pause", PAUSE));

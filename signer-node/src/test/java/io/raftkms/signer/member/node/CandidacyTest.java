@@ -50,7 +50,10 @@ class CandidacyTest {
 
     /** For example, it alone has the newest entries, so that it votes for nobody. */
     @ParameterizedTest
-    @EnumSource(value = Candidacy.Reason.class, mode = EnumSource.Mode.EXCLUDE, names = "NO_FILES")
+    @EnumSource(
+            value = Candidacy.Reason.class,
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"NO_FILES", "WITNESS"})
     void memberThatShouldNotLeadStandsWhenNobodyElseWasElected(Candidacy.Reason reason) {
         candidacy.setReason(reason, true);
         member.heardLeader(LEADERLESS.multipliedBy(2).minusMillis(1));
@@ -64,6 +67,48 @@ class CandidacyTest {
         member.heardLeader(Duration.ZERO);
         second();
         assertThat(member.candidacies).containsExactly(false, true, false);
+    }
+
+    @Test
+    void witnessStandsSoonerWhenNobodyElseWasElected() {
+        hasKey = false;
+        candidacy.setReason(Candidacy.Reason.WITNESS, true);
+        member.heardLeader(LEADERLESS.dividedBy(2).minusMillis(1));
+        second();
+        assertThat(member.candidacies).containsExactly(false);
+
+        member.heardLeader(LEADERLESS.dividedBy(2));
+        second();
+        assertThat(member.candidacies).containsExactly(false, true);
+    }
+
+    @Test
+    void witnessThatLeadsHandsOverEvenToADrainedMemberWithTheKey() {
+        hasKey = false;
+        candidacy.setReason(Candidacy.Reason.WITNESS, true);
+        answer(FakeMember.B, false, false);
+        answer(FakeMember.C, true, true);
+        member.lead(2);
+
+        second();
+
+        assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.C));
+    }
+
+    @Test
+    void witnessIsNoSuccessorWhateverKeysItClaims() {
+        member.joins(FakeMember.WITNESS);
+        answer(FakeMember.WITNESS, true, false);
+        answer(FakeMember.B, false, false);
+        answer(FakeMember.C, false, false);
+        candidacy.setReason(Candidacy.Reason.DRAINED, true);
+        member.lead(2);
+
+        second();
+        second();
+        second();
+
+        assertThat(member.transfers).isEmpty();
     }
 
     @Test

@@ -16,7 +16,7 @@
  *     certificate: {warning: string | null} | null,
  *     commits: string[] | null, warnings: string[] | null}} Facts
  * @typedef {{name: string, address: string, role: string, reachable: boolean, last_heard_ms: number | null,
- *     behind: number | null, facts: Facts | null}} Member
+ *     behind: number | null, witness: boolean, facts: Facts | null}} Member
  * @typedef {{name: string, address: string, version: string | null, heard_ms: number, reachable: boolean,
  *     links: Link[]}} Relay
  * @typedef {{signing: boolean, headline: string, cause: string | null, next: string | null,

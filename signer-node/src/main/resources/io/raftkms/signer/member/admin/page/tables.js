@@ -45,11 +45,12 @@ function relayRole(relay) {
  * @returns {import('./dom.js').Cell}
  */
 function role(member) {
+  const witness = member.witness ? ', witness' : '';
   if (!member.reachable) {
-    return { text: 'no answer', shade: 'bad' };
+    return { text: 'no answer' + witness, shade: 'bad' };
   }
   const drained = member.facts?.place?.drained ? ', drained' : '';
-  return { text: member.role + drained, shade: member.role === 'leader' ? 'good' : 'idle' };
+  return { text: member.role + witness + drained, shade: member.role === 'leader' ? 'good' : 'idle' };
 }
 
 /**

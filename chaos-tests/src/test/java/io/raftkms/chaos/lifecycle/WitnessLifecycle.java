@@ -1,0 +1,176 @@
+package io.raftkms.chaos.lifecycle;
+
+import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.chaos.cluster.FreePorts.MemberPorts;
+import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Program;
+import io.raftkms.chaos.cluster.TestCluster;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Two members with the key and a witness, as processes. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class WitnessLifecycle {
+    private static final int RATE = 20;
+    private static final int REFUSED = 22;
+
+    @RegisterExtension
+    final TestValidator validator = new TestValidator("witness-1");
+
+    @Test
+    void votesAreSignedAfterTheLossOfAnyOneSite() throws Exception {
+        TestCluster cluster = ThreeSites.running(validator);
+        Member witness = cluster.member("w");
+        assertThat(witness.configuration().resolveSibling("secrets")).isEmptyDirectory();
+        try (Load load = Load.steady(validator, 1, false)) {
+            assertThat(witness.command("cluster", "status"))
+                    .contains("follower,witness")
+                    .doesNotContain("witness has no key", "cannot sign");
+            for (Member lost : cluster.members()) {
+                lost.process().kill9();
+                load.awaitMore(RATE);
+                if (lost != witness) {
+                    String left = ThreeSites.otherWithKey(cluster, lost).name();
+                    assertThat(witness.command("cluster", "status"))
+                            .contains("WARNING: only member " + left + " is left with the key of chain witness-1");
+                    assertThat(cluster.member(left).metrics()).containsPattern("(?m)^raftkms_failures_tolerated 0");
+                }
+                cluster.stand();
+            }
+            load.stop();
+            assertThat(validator.judge(load.observations()).violations()).isEmpty();
+        }
+        cluster.awaitEqualLedgers(LIMIT);
+    }
+
+    /** The other member is down while votes are signed, so it cannot be elected before the witness has led. */
+    @Test
+    void witnessThatAloneHasTheNewestEntriesPassesThemOnAndHandsOver() throws Exception {
+        TestCluster cluster = ThreeSites.running(validator);
+        Member witness = cluster.member("w");
+        Member leader = cluster.member("a");
+        Member lagging = cluster.member("b");
+        try (Load load = Load.steady(validator, 1, false)) {
+            lagging.process().kill9();
+            load.awaitMore(RATE);
+            leader.process().kill9();
+            long before = Files.size(witness.log());
+            lagging.start();
+
+            load.awaitMore(RATE);
+
+            assertThat(cluster.awaitLeader()).isEqualTo(lagging);
+            Awaitility.await("the handover in the log of the witness")
+                    .atMost(LIMIT)
+                    .until(() -> Files.readString(witness.log()).indexOf("handed leadership to b", (int) before) > 0);
+            assertThat(Files.readString(witness.log())).doesNotContain("ALARM");
+            load.stop();
+            assertThat(validator.judge(load.observations()).violations()).isEmpty();
+        }
+    }
+
+    @Test
+    void leaderRefusesCommandsOfAWitnessWhateverItsFileSaysAndAfterARenewal() throws Exception {
+        TestCluster cluster = ThreeSites.running(validator);
+        Member witness = cluster.member("w");
+        witness.command("pause");
+        witness.stop();
+        renew(cluster, witness);
+        Path file = witness.configuration();
+        String signing =
+                Files.readString(cluster.member("a").configuration()).replaceFirst("(?s).*?\\[\\[chain]]", "[[chain]]");
+        Files.writeString(file, Files.readString(file).replace("witness = true\n", "") + signing);
+        cluster.start();
+        Awaitility.await("the witness follows")
+                .atMost(LIMIT)
+                .until(() -> witness.status().ready());
+        Path state = Files.writeString(
+                validator.directory().resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
+
+        assertRefused(witness, "resume");
+        assertRefused(witness, "state", "init", "--chain-id", "witness-1", "--new-chain");
+        assertRefused(witness, "state", "import", "--chain-id", "witness-1", "--old-signer-stopped", state.toString());
+        Program.Outcome transfer = cluster.member("a").attempt("cluster", "transfer", "--to", "w");
+        assertThat(transfer.errors()).contains("w is a witness");
+
+        assertThat(cluster.member("a").command("state", "show")).contains("paused");
+        cluster.onLeader("resume");
+        validator.sign(1, 3);
+    }
+
+    @Test
+    void newWitnessReplacesTheOldOneAndIsAWitnessAfterARestart() throws Exception {
+        TestCluster cluster = ThreeSites.running(validator);
+        Member old = cluster.member("w");
+        MemberPorts ports = MemberPorts.take();
+        Path home = validator.directory().resolve("x");
+        String ca = cluster.homes().resolve("ca").toString();
+        String made = cluster.member("a")
+                .command(
+                        "cluster",
+                        "replace",
+                        "w",
+                        ports.argument("x") + ",witness",
+                        "--ca",
+                        ca,
+                        "--out",
+                        home.toString(),
+                        "--json");
+        assertThat(new ObjectMapper().readTree(made).path("missing_keys")).isEmpty();
+        Newcomer newcomer = new Newcomer(
+                cluster.join("x", home, ports.http()),
+                new ObjectMapper().readTree(made).path("member").asText());
+        newcomer.member().start();
+        newcomer.awaitAnswers();
+
+        cluster.replace(old, newcomer.argument());
+        cluster.forget(old);
+        for (Member member : List.copyOf(cluster.members())) {
+            member.awaitSaid("the next start begins with these members", LIMIT);
+            member.stop();
+        }
+        cluster.stand();
+
+        assertThat(cluster.member("b").command("cluster", "status")).containsPattern("(?m)^x +follower,witness");
+        assertRefused(newcomer.member(), "resume");
+        validator.sign(1, 3);
+    }
+
+    private void renew(TestCluster cluster, Member member) throws Exception {
+        member.command("cluster", "cert", "request");
+        String request = member.configuration().resolveSibling("tls/member.csr").toString();
+        String issued = validator.directory().resolve("w.pem").toString();
+        String ca = cluster.homes().resolve("ca").toString();
+        validator
+                .program()
+                .mustRun(
+                        LIMIT,
+                        "cluster",
+                        "cert",
+                        "renew",
+                        "--ca",
+                        ca,
+                        "--member",
+                        "w",
+                        "--request",
+                        request,
+                        "--out",
+                        issued);
+        member.command("cluster", "cert", "install", issued);
+    }
+
+    private static void assertRefused(Member witness, String... words) throws Exception {
+        Program.Outcome outcome = witness.attempt(words);
+        assertThat(outcome.errors()).contains("RK-2712", "from the witness " + witness.name());
+        assertThat(outcome.exitCode()).isEqualTo(REFUSED);
+    }
+}
