@@ -64,6 +64,7 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer. Start it there; if its disk is lost, run `raftkms cluster replace` within the day."
 
+      # Also when a majority would remain, but only of witnesses: they have no key.
       - alert: RaftkmsQuorumAtRisk
         expr: max by (job) (raftkms_failures_tolerated) == 0
         for: 10m

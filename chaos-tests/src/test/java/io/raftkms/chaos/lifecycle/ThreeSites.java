@@ -37,6 +37,7 @@ final class ThreeSites {
             Path file = member.configuration();
             Files.writeString(file, Files.readString(file).replace("[cluster]\n", "[cluster]\nwarm_up = false\n"));
         }
+        cluster.distance("continent");
         cluster.start();
         cluster.enrolNewChain();
         return cluster;

@@ -13,25 +13,49 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Two members with the key and a witness, as processes. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class WitnessLifecycle {
     private static final int RATE = 20;
     private static final int REFUSED = 22;
 
+    /** More heights than a case uses, and no more than a chain may jump. */
+    private static final long HEIGHTS_APART = 10_000;
+
     @RegisterExtension
-    final TestValidator validator = new TestValidator("witness-1");
+    static final TestValidator VALIDATOR = new TestValidator("witness-1");
+
+    private static long firstFree = 1;
+
+    private TestCluster cluster;
+    private long first;
+
+    @BeforeEach
+    void run() throws Exception {
+        cluster = VALIDATOR.shared(() -> {
+            firstFree = 1;
+            return ThreeSites.running(VALIDATOR);
+        });
+        cluster.stand();
+        first = firstFree;
+        firstFree += HEIGHTS_APART;
+    }
 
     @Test
+    @Order(3)
     void votesAreSignedAfterTheLossOfAnyOneSite() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
         Member witness = cluster.member("w");
         assertThat(witness.configuration().resolveSibling("secrets")).isEmptyDirectory();
-        try (Load load = Load.steady(validator, 1, false)) {
+        try (Load load = Load.steady(VALIDATOR, first, false)) {
             assertThat(witness.command("cluster", "status"))
                     .contains("follower,witness")
                     .doesNotContain("witness has no key", "cannot sign");
@@ -47,19 +71,19 @@ class WitnessLifecycle {
                 cluster.stand();
             }
             load.stop();
-            assertThat(validator.judge(load.observations()).violations()).isEmpty();
+            assertThat(VALIDATOR.judge(load.observations()).violations()).isEmpty();
         }
         cluster.awaitEqualLedgers(LIMIT);
     }
 
     /** The other member is down while votes are signed, so it cannot be elected before the witness has led. */
     @Test
+    @Order(1)
     void witnessThatAloneHasTheNewestEntriesPassesThemOnAndHandsOver() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
         Member witness = cluster.member("w");
         Member leader = cluster.member("a");
         Member lagging = cluster.member("b");
-        try (Load load = Load.steady(validator, 1, false)) {
+        try (Load load = Load.steady(VALIDATOR, first, false)) {
             lagging.process().kill9();
             load.awaitMore(RATE);
             leader.process().kill9();
@@ -74,17 +98,17 @@ class WitnessLifecycle {
                     .until(() -> Files.readString(witness.log()).indexOf("handed leadership to b", (int) before) > 0);
             assertThat(Files.readString(witness.log())).doesNotContain("ALARM");
             load.stop();
-            assertThat(validator.judge(load.observations()).violations()).isEmpty();
+            assertThat(VALIDATOR.judge(load.observations()).violations()).isEmpty();
         }
     }
 
     @Test
+    @Order(2)
     void leaderRefusesCommandsOfAWitnessWhateverItsFileSaysAndAfterARenewal() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
         Member witness = cluster.member("w");
         witness.command("pause");
         witness.stop();
-        renew(cluster, witness);
+        renew(witness);
         Path file = witness.configuration();
         String signing =
                 Files.readString(cluster.member("a").configuration()).replaceFirst("(?s).*?\\[\\[chain]]", "[[chain]]");
@@ -94,7 +118,7 @@ class WitnessLifecycle {
                 .atMost(LIMIT)
                 .until(() -> witness.status().ready());
         Path state = Files.writeString(
-                validator.directory().resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
+                VALIDATOR.directory().resolve("state.json"), "{\"height\":\"20\",\"round\":0,\"step\":3}");
 
         assertRefused(witness, "resume");
         assertRefused(witness, "state", "init", "--chain-id", "witness-1", "--new-chain");
@@ -104,15 +128,15 @@ class WitnessLifecycle {
 
         assertThat(cluster.member("a").command("state", "show")).contains("paused");
         cluster.onLeader("resume");
-        validator.sign(1, 3);
+        VALIDATOR.sign(first, 3);
     }
 
     @Test
+    @Order(4)
     void newWitnessReplacesTheOldOneAndIsAWitnessAfterARestart() throws Exception {
-        TestCluster cluster = ThreeSites.running(validator);
         Member old = cluster.member("w");
         MemberPorts ports = MemberPorts.take();
-        Path home = validator.directory().resolve("x");
+        Path home = VALIDATOR.directory().resolve("x");
         String ca = cluster.homes().resolve("ca").toString();
         String made = cluster.member("a")
                 .command(
@@ -142,15 +166,15 @@ class WitnessLifecycle {
 
         assertThat(cluster.member("b").command("cluster", "status")).containsPattern("(?m)^x +follower,witness");
         assertRefused(newcomer.member(), "resume");
-        validator.sign(1, 3);
+        VALIDATOR.sign(first, 3);
     }
 
-    private void renew(TestCluster cluster, Member member) throws Exception {
+    private void renew(Member member) throws Exception {
         member.command("cluster", "cert", "request");
         String request = member.configuration().resolveSibling("tls/member.csr").toString();
-        String issued = validator.directory().resolve("w.pem").toString();
+        String issued = VALIDATOR.directory().resolve("w.pem").toString();
         String ca = cluster.homes().resolve("ca").toString();
-        validator
+        VALIDATOR
                 .program()
                 .mustRun(
                         LIMIT,

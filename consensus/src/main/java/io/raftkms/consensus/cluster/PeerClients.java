@@ -5,6 +5,7 @@ import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.ratis.Roster.CallerInterceptor;
@@ -55,6 +56,7 @@ public final class PeerClients implements AutoCloseable {
     private final MemberTls tls;
     private final Executor executor;
     private final ScheduledExecutorService timer;
+    private final Silence silence;
     private boolean closed;
 
     /**
@@ -62,9 +64,12 @@ public final class PeerClients implements AutoCloseable {
      *
      * @param executor completes the futures of replies
      * @param timer schedules reconnection attempts
+     * @param silence no call is sent during one
      */
-    public PeerClients(MemberSettings settings, MemberTls tls, Executor executor, ScheduledExecutorService timer)
+    public PeerClients(
+            MemberSettings settings, MemberTls tls, Executor executor, ScheduledExecutorService timer, Silence silence)
             throws MemberFaultException {
+        this.silence = silence;
         this.self = settings.self();
         this.tls = tls;
         this.executor = executor;
@@ -220,6 +225,14 @@ public final class PeerClients implements AutoCloseable {
         if (request.length > PeerMethods.MAX_MESSAGE_BYTES) {
             return CompletableFuture.failedFuture(new PeerCallException(
                     "a message of " + request.length + " bytes is longer than " + PeerMethods.MAX_MESSAGE_BYTES, null));
+        }
+        if (silence.isOn()) {
+            CompletableFuture<byte[]> lost = new CompletableFuture<>();
+            PeerCallException why =
+                    new PeerCallException("No reply from " + to + ": this member is silent for a drill", null);
+            CompletableFuture.delayedExecutor(deadline.toNanos(), TimeUnit.NANOSECONDS, executor)
+                    .execute(() -> lost.completeExceptionally(why));
+            return lost;
         }
         return channel.call(method, request, deadline);
     }

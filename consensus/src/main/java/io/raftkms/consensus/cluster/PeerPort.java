@@ -2,11 +2,13 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
 import io.raftkms.consensus.ratis.PortBinding;
 import io.raftkms.consensus.ratis.Roster;
 import io.raftkms.consensus.ratis.Roster.CallerInterceptor;
 import io.raftkms.consensus.ratis.Roster.PeerMethods;
+import io.raftkms.consensus.ratis.SilentConnection;
 import io.raftkms.consensus.tls.MemberTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -24,6 +26,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.util.NettyUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,11 +43,15 @@ public final class PeerPort implements AutoCloseable {
     private static final long KEEP_ALIVE_TOLERATED_SECONDS = 5;
 
     private static final long CLOSE_SECONDS = 2;
+    private static final int CONNECTION_THREADS = 2;
 
     private final Server server;
 
-    private PeerPort(Server server) {
+    private final EventLoopGroup connections;
+
+    private PeerPort(Server server, EventLoopGroup connections) {
         this.server = server;
+        this.connections = connections;
     }
 
     /**
@@ -58,11 +66,15 @@ public final class PeerPort implements AutoCloseable {
             Roster roster,
             PeerHandler handler,
             BiFunction<MemberId, byte[], CompletableFuture<byte[]>> hello,
-            Executor executor)
+            Executor executor,
+            Silence silence)
             throws MemberFaultException {
+        EventLoopGroup connections = NettyUtils.newEventLoopGroup("peer-port", CONNECTION_THREADS, true);
         try {
-            Server server = PortBinding.withCallLimits(
-                            NettyServerBuilder.forAddress(new InetSocketAddress(port.host(), port.port())))
+            Server server = PortBinding.withCallLimits(SilentConnection.onEach(
+                            NettyServerBuilder.forAddress(new InetSocketAddress(port.host(), port.port())),
+                            connections,
+                            silence))
                     .sslContext(tls.forPeerPort())
                     .maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
                     .permitKeepAliveTime(KEEP_ALIVE_TOLERATED_SECONDS, TimeUnit.SECONDS)
@@ -71,8 +83,9 @@ public final class PeerPort implements AutoCloseable {
                     .intercept(new CallerInterceptor(roster, tls::isRevoked))
                     .addService(service(handler, roster, hello))
                     .build();
-            return new PeerPort(server.start());
+            return new PeerPort(server.start(), connections);
         } catch (IOException e) {
+            connections.shutdownGracefully();
             throw port.bindFailure(e);
         }
     }
@@ -159,5 +172,6 @@ public final class PeerPort implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        connections.shutdownGracefully();
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -86,6 +87,7 @@ public final class RatisClusterMember implements ClusterMember {
     final StoredMarks marks;
     final KnownGroups groups = new KnownGroups();
     final LeaderContact contact;
+    final Silence silence = new Silence();
     final Roster roster;
     final PeerClients clients;
     final MemberHello hello;
@@ -199,11 +201,11 @@ public final class RatisClusterMember implements ClusterMember {
         new PortBinding("Raft", settings.bindHost(), self.raftPort()).requireFree(isAlone());
         PortBinding peerPort = new PortBinding("peer", settings.bindHost(), self.peerPort()).requireFree(isAlone());
         roster = new Roster(layout.configured(), this::loggedGroup);
-        clients = opened.add(new PeerClients(settings, tls, calls, timer));
+        clients = opened.add(new PeerClients(settings, tls, calls, timer, silence));
         // Counts from here. The checks of a long log on a slow disk are no time in which a leader could be heard.
         contact = new LeaderContact(System::nanoTime);
         hello = new MemberHello(layout, store, peers, this::place, clients, this::missed, options.nanoTime());
-        opened.add(PeerPort.open(peerPort, tls, roster, handler, hello::answer, calls));
+        opened.add(PeerPort.open(peerPort, tls, roster, handler, hello::answer, calls, silence));
         tls.onRenewal(
                 () -> clients.renew(renewed -> raft().ifPresent(running -> running.connections.reconnect(renewed))));
 
@@ -419,6 +421,11 @@ public final class RatisClusterMember implements ClusterMember {
         return stands && groups.newestInEffect();
     }
 
+    /** Cuts this member off from the others for a drill. */
+    public Silence silence() {
+        return silence;
+    }
+
     public MemberCertificates certificates() {
         return tls;
     }
@@ -519,6 +526,7 @@ public final class RatisClusterMember implements ClusterMember {
 
     private synchronized void closeResources() {
         resourcesClosed = true;
+        silence.endForGood();
         opened.close();
     }
 

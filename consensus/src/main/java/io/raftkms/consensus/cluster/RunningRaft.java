@@ -99,7 +99,14 @@ final class RunningRaft {
                 member.options.observer(),
                 removal::closed);
         RaftGate gate = member.opened.add(new RaftGate(
-                settings.self(), member::mayRequestVotes, member.roster, member.tls, member.groups, threads, patience));
+                settings.self(),
+                member::mayRequestVotes,
+                member.roster,
+                member.tls,
+                member.groups,
+                threads,
+                patience,
+                member.silence));
         server = server(gate);
         try {
             division = server.getDivision(member.layout.groupId());
@@ -142,7 +149,8 @@ final class RunningRaft {
                         member::mayRequestVotes,
                         (voter, term) -> member.hello.voted(GroupLayout.memberId(voter), term),
                         away,
-                        patience));
+                        patience,
+                        member.silence));
         PortBinding port = new PortBinding(
                         "Raft", settings.bindHost(), layout.self().raftPort())
                 .requireFree(settings.members().size() == 1);
@@ -225,8 +233,8 @@ final class RunningRaft {
     /** Begins everything that runs regularly from now on. */
     void watch() throws MemberFaultException {
         MemberSettings.Timeouts timeouts = member.settings.timeouts();
-        every(RaftConnections.CHECK_INTERVAL, connections::connect);
-        every(RaftConnections.PROBE, connections::probe);
+        every(RaftConnections.CHECK_INTERVAL, unlessSilent(connections::connect));
+        every(RaftConnections.PROBE, unlessSilent(connections::probe));
         member.leadershipWatch.checkSoon();
 
         SnapshotInfo snapshot = stateMachine.getLatestSnapshot();
@@ -268,6 +276,14 @@ final class RunningRaft {
                         new DataDirectory(member.settings.dataDirectory()),
                         member.layout.directoryName(),
                         member.failStop));
+    }
+
+    private Runnable unlessSilent(Runnable task) {
+        return () -> {
+            if (!member.silence.isOn()) {
+                task.run();
+            }
+        };
     }
 
     /** Updates the roster, the channels and the hello when the membership in this member's log changes. */

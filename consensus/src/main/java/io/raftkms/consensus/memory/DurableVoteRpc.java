@@ -1,5 +1,6 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import java.io.IOException;
@@ -114,7 +115,7 @@ public final class DurableVoteRpc implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
             GrpcServices services = DurableVoteServices.within(server.getRaftServer());
-            return new FollowerAppender(server, state, follower, new PeerChannels(services));
+            return new FollowerAppender(server, state, follower, new PeerChannels(services), parts.silence());
         }
     }
 
@@ -198,7 +199,14 @@ public final class DurableVoteRpc implements RpcType {
             parts.patience().voted(RaftPeerId.valueOf(self), request.getCandidateTerm());
         }
 
+        private void mustNotBeSilent() throws IOException {
+            if (parts.silence().isOn()) {
+                throw new IOException("this member is silent for a drill");
+            }
+        }
+
         private void mustStand() throws IOException {
+            mustNotBeSilent();
             if (!parts.stands().getAsBoolean()) {
                 throw new IOException("this member does not stand for election");
             }
@@ -217,6 +225,7 @@ public final class DurableVoteRpc implements RpcType {
         @Override
         public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
                 throws IOException {
+            mustNotBeSilent();
             return services.startLeaderElection(request);
         }
 
@@ -342,13 +351,15 @@ public final class DurableVoteRpc implements RpcType {
      *     counts. The vote is durable, because a voter answers only after that. Must return at once
      * @param away remembers which voters could not be reached
      * @param patience is notified of this member's votes for itself
+     * @param silence nothing is sent during one
      */
     public record ElectionParts(
             VoteDirectoryFsync force,
             BooleanSupplier stands,
             ObjLongConsumer<RaftPeerId> granted,
             UnreachableVoters away,
-            VoteGracePeriod patience) {}
+            VoteGracePeriod patience,
+            Silence silence) {}
 
     /** Remembers since when this member's vote requests could not reach a voter. */
     public static final class UnreachableVoters {

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.AppendStreams.SnapshotCall;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import java.io.IOException;
@@ -45,6 +46,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
 
     private final PeerChannels channels;
+    private final Silence silence;
     private final TimeDuration answerLimit;
     private final TimeDuration snapshotLimit;
     private final RetryPolicy pauses;
@@ -59,8 +61,13 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** @param channels the channels of this server, which is the leader */
     public FollowerAppender(
-            RaftServer.Division server, LeaderState state, FollowerInfo follower, PeerChannels channels) {
+            RaftServer.Division server,
+            LeaderState state,
+            FollowerInfo follower,
+            PeerChannels channels,
+            Silence silence) {
         super(server, state, follower);
+        this.silence = silence;
         this.channels = channels;
         RaftProperties properties = server.getRaftServer().getProperties();
         this.answerLimit = RaftServerConfigKeys.Rpc.requestTimeout(properties);
@@ -147,6 +154,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** @return milliseconds to wait before the next attempt, unless a notification comes earlier */
     private long send() throws IOException, InterruptedException {
+        if (silence.isOn()) {
+            return getServer().properties().minRpcTimeoutMs() / 2;
+        }
         SnapshotInfo snapshot = shouldInstallSnapshot();
         if (snapshot != null) {
             install(snapshot);

@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.memory.DurableVoteRpc;
 import io.raftkms.consensus.memory.DurableVoteRpc.VoteGracePeriod;
 import io.raftkms.consensus.ratis.Roster.CallerInterceptor;
@@ -83,6 +84,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
     private final MemberTls tls;
+    private final Silence silence;
     private final ListenerTimer listenerTimer;
     /** The first one is called first. */
     private final List<ServerInterceptor> checks;
@@ -98,8 +100,10 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             MemberTls tls,
             KnownGroups groups,
             MemberThreads threads,
-            VoteGracePeriod patience) {
+            VoteGracePeriod patience,
+            Silence silence) {
         this.tls = tls;
+        this.silence = silence;
         this.listenerTimer = new ListenerTimer(threads);
         this.checks = List.of(
                 new CallerInterceptor(roster, tls::isRevoked),
@@ -122,10 +126,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     @Override
     public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
         if (types.equals(EnumSet.of(GrpcServices.Type.SERVER))) {
-            PortBinding.withCallLimits(builder)
-                    .channelType(NettyUtils.getServerChannelClass(connections))
-                    .bossEventLoopGroup(connections)
-                    .workerEventLoopGroup(connections)
+            SilentConnection.onEach(PortBinding.withCallLimits(builder), connections, silence)
                     .callExecutor(RaftGate::executor);
             try {
                 builder.sslContext(tls.forPort());

@@ -7,6 +7,7 @@ import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.Roster.PeerMethods;
@@ -295,8 +296,8 @@ class ForeignCallersTest {
     }
 
     private static byte[] sign(MemberTls tls) throws MemberFaultException {
-        try (PeerClients clients =
-                new PeerClients(strangersSettings(null, TestCluster.CLUSTER_ID), tls, Runnable::run, timer)) {
+        try (PeerClients clients = new PeerClients(
+                strangersSettings(null, TestCluster.CLUSTER_ID), tls, Runnable::run, timer, new Silence())) {
             return clients.sign(member.id(), new byte[1], DEADLINE).join();
         }
     }

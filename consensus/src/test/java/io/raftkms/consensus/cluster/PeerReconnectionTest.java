@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.tls.MemberTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -66,7 +67,7 @@ class PeerReconnectionTest {
         MemberSettings settings = settings();
         MemberTls tls = MemberTls.load(settings, "127.0.0.1", Clock.systemUTC(), (fault, detail) -> {});
 
-        try (PeerClients clients = new PeerClients(settings, tls, Runnable::run, timer)) {
+        try (PeerClients clients = new PeerClients(settings, tls, Runnable::run, timer, new Silence())) {
             await().atMost(SOON).until(() -> attempts.get() >= ATTEMPTS);
 
             assertThat(clients.sign(OTHER, new byte[1], SOON)).failsWithin(SOON);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.memory.DurableVoteRpc.DurableVoteServices;
 import io.raftkms.consensus.memory.DurableVoteRpc.ElectionParts;
@@ -209,7 +210,8 @@ class DurableVoteRpcTest {
                 () -> true,
                 (voter, term) -> {},
                 new UnreachableVoters(System::nanoTime),
-                new VoteGracePeriod(Duration.ZERO, System::nanoTime));
+                new VoteGracePeriod(Duration.ZERO, System::nanoTime),
+                new Silence());
         DurableVoteRpc.install(properties, parameters, parts);
         RaftServer server = RatisLog.server(
                 new RatisLog.MemberServer(id(member.name), new RatisLog.Positions()), peers, properties, parameters);

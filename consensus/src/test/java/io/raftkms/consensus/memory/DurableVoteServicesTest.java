@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.memory.DurableVoteRpc.DurableVoteServices;
 import io.raftkms.consensus.memory.DurableVoteRpc.ElectionParts;
 import io.raftkms.consensus.memory.DurableVoteRpc.UnreachableVoters;
@@ -221,7 +222,9 @@ class DurableVoteServicesTest {
                 new VoteDirectoryFsync(group, MemberId.parse(SELF), new RecordedFailStop(), otherElectionWrites::get);
         ObjLongConsumer<RaftPeerId> votes = (voter, term) -> granted.add(voter + " in term " + term);
         return new DurableVoteServices(
-                inner, new ElectionParts(force, stands, votes, away, patience), request -> stillAsks.get());
+                inner,
+                new ElectionParts(force, stands, votes, away, patience, new Silence()),
+                request -> stillAsks.get());
     }
 
     private Object called(String method, Object... arguments) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -315,6 +316,13 @@ final class ClusterStatus {
                 out.println(name + " leads only if no other member can: never_leader in its raftkms.toml");
             }
         });
+        Map<String, List<String>> sites = new TreeMap<>();
+        places.forEach((name, place) -> {
+            if (place.site() != null) {
+                sites.computeIfAbsent(place.site(), site -> new ArrayList<>()).add(name);
+            }
+        });
+        sites.forEach((site, names) -> out.println("site " + site + ": " + String.join(", ", names)));
         places.forEach((name, place) -> place.drift().forEach(one -> out.println("on " + name + ": " + one)));
     }
 }

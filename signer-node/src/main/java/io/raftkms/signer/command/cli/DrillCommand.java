@@ -3,8 +3,11 @@ package io.raftkms.signer.command.cli;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.signer.command.cli.DrillCommand.DrillFailoverCommand;
+import io.raftkms.signer.command.cli.DrillCommand.DrillSiteCommand;
 import io.raftkms.signer.command.cli.FailoverDrill.FailoverKind;
 import io.raftkms.signer.command.cli.NodeCommand.ThrowAwayKeyOption;
+import io.raftkms.signer.command.cli.SiteDrill.Outage;
+import io.raftkms.signer.command.cli.SiteDrill.SiteReport;
 import io.raftkms.signer.command.cli.Terminal.Question;
 import io.raftkms.signer.command.simulator.ChainDriver;
 import io.raftkms.signer.command.simulator.ChainDriver.ChainReport;
@@ -18,6 +21,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport;
+import io.raftkms.signer.member.admin.SiteDrills;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -36,14 +40,171 @@ import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code raftkms drill}. */
 @Command(
         name = "drill",
         description = "Practise failures on a live cluster.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = DrillFailoverCommand.class)
+        subcommands = {DrillFailoverCommand.class, DrillSiteCommand.class})
 public final class DrillCommand extends CommandGroup {
+    /** What drills share: their options, the check that there is something to measure, and the report file. */
+    abstract static class LiveDrill extends NodeCommand {
+        private static final long MOST_RECOVER_SECONDS = 1_000_000;
+        private static final Duration LOAD_START = Duration.ofSeconds(30);
+        private static final int LOAD_SIGNED = 20;
+        private static final DateTimeFormatter IN_NAME =
+                DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+        @Mixin
+        ConfigurationOption config;
+
+        @Option(
+                names = "--recover-within",
+                paramLabel = "SECONDS",
+                description =
+                        "How long it may take after a failure until every member is ready again; 120 unless given.")
+        long recoverSeconds = 120;
+
+        @Option(
+                names = "--late",
+                paramLabel = "MS",
+                description = "An answer that takes longer counts as late; 1000 unless given.")
+        long lateMillis = 1000;
+
+        @Option(
+                names = "--load",
+                paramLabel = "ADDRESS",
+                description = "If no validator uses the cluster yet: act as the node at this [[validator]] address, and"
+                        + " request twenty signatures per second. Needs --chain-id.")
+        String address;
+
+        @Option(names = "--chain-id", paramLabel = "ID", description = "The chain that --load requests signatures for.")
+        String chainId;
+
+        @Mixin
+        ThrowAwayKeyOption throwAway;
+
+        @Option(names = "--yes", description = "Start without asking.")
+        boolean yes;
+
+        @Option(
+                names = "--report",
+                paramLabel = "FILE",
+                description = "Report file, as JSON; raftkms-drill-TIME.json in the current directory unless given.")
+        Path reportFile;
+
+        @Mixin
+        ResultOption result;
+
+        LiveDrill(Environment environment) {
+            super(environment);
+        }
+
+        /** Checks the shared options, and returns the file for the report. */
+        final Path prepare(Instant now) {
+            require(
+                    recoverSeconds >= 1 && recoverSeconds <= MOST_RECOVER_SECONDS,
+                    "--recover-within is 1 to " + MOST_RECOVER_SECONDS);
+            require(lateMillis >= 1, "--late is 1 or more");
+            Path file = environment.path(
+                    reportFile == null ? Path.of("raftkms-drill-" + IN_NAME.format(now) + ".json") : reportFile);
+            requireWritable(file);
+            return file;
+        }
+
+        /** Checked before the drill, so that its report is not lost afterwards. */
+        private static void requireWritable(Path file) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new CommandException(MessageCode.FILE_EXISTS, "the report, " + file + ", already exists.");
+            }
+            Path directory = file.getParent();
+            if (!Files.isWritable(directory)) {
+                throw new CommandException(
+                        MessageCode.FILE_NOT_WRITTEN,
+                        "the report, " + file + ": " + directory + " cannot be written to");
+            }
+        }
+
+        /** The validator node of {@code --load}; null if the cluster has one. */
+        SimulatedValidator node() {
+            if (address == null) {
+                return null;
+            }
+            require(chainId != null, "--load needs --chain-id");
+            throwAway.requireGivenOrTerminal();
+            NodeSettings settings = NodeSettings.defaults("drill", listenAddress("--load", address), chainId);
+            return new SimulatedValidator(settings, Observer.none(), environment.random(), environment.clock());
+        }
+
+        final FailoverDrill drill(LocalMembers members, FailoverKind kind) {
+            return new FailoverDrill(
+                    members,
+                    new FailoverDrill.Settings(kind, Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis)),
+                    err());
+        }
+
+        /** @param load null if the cluster has a validator node */
+        static void requireVotes(DrillLoad load, FailoverDrill drill) {
+            if (load == null && drill.signedLastMinute() == 0) {
+                throw new CommandException(
+                        MessageCode.DRILL_REFUSED,
+                        "no vote was signed in the last minute, so no gap could be measured",
+                        "start the validator node; or, with a throw-away key, let the drill request signatures: --load"
+                                + " tcp://HOST:PORT --chain-id ID");
+            }
+        }
+
+        /** Says what will happen, and asks for confirmation unless an option gives it. */
+        final void confirm(ClusterReport before, LocalMembers members, String... plan) {
+            say("Cluster " + before.clusterId() + ", " + before.members().size() + " members, " + before.leader()
+                    + " leads; on this host: " + String.join(", ", members.names()) + ".");
+            List.of(plan).forEach(this::say);
+            if (!yes) {
+                new Question(MessageCode.DRILL_NOT_CONFIRMED, "--yes")
+                        .require("drill", "Type \"drill\" to begin: ", "\"drill\"");
+            }
+        }
+
+        /** Starts the drill's own validator node, if it has one. */
+        final void begin(DrillLoad load, LocalMembers members, FailoverDrill drill)
+                throws IOException, InterruptedException {
+            if (load == null) {
+                return;
+            }
+            awaitSigners(List.of(load.node), List.of(address));
+            byte[] publicKey = load.node.publicKey().bytes().toByteArray();
+            throwAway.confirm(
+                    "The drill requests every height from the high-water mark on, on chain " + chainId + ".",
+                    publicKey);
+            long height = members.ledger().map(LedgerReport::keys).orElse(List.of()).stream()
+                    .filter(one -> one.chainId().equals(chainId))
+                    .mapToLong(one -> one.mark().height() + 1)
+                    .max()
+                    .orElseThrow(() ->
+                            new CommandException(MessageCode.DRILL_REFUSED, "no key is enrolled on chain " + chainId));
+            load.start(height);
+            if (!drill.awaitSigned(LOAD_SIGNED, LOAD_START)) {
+                throw new CommandException(
+                        MessageCode.DRILL_REFUSED,
+                        "the drill's own load got no " + LOAD_SIGNED + " signatures within " + LOAD_START.toSeconds()
+                                + " s");
+            }
+        }
+
+        static void write(Path file, Object report) {
+            try {
+                Files.write(file, AdminJson.bytes(report), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            } catch (IOException e) {
+                throw new CommandException(
+                        MessageCode.FILE_NOT_WRITTEN,
+                        "the report, " + file + ": " + Text.reason(e) + "\n" + AdminJson.text(report),
+                        e);
+            }
+        }
+    }
+
     /** {@code raftkms drill failover}. */
     @Command(
             name = "failover",
@@ -65,16 +226,8 @@ public final class DrillCommand extends CommandGroup {
                 "25:every round recovered, but votes were late, unanswered or lost",
                 "32:a round did not recover, or nobody ran the command for the leader's host"
             })
-    static final class DrillFailoverCommand extends NodeCommand {
+    static final class DrillFailoverCommand extends LiveDrill {
         private static final int MOST_ROUNDS = 1000;
-        private static final long MOST_RECOVER_SECONDS = 1_000_000;
-        private static final Duration LOAD_START = Duration.ofSeconds(30);
-        private static final int LOAD_SIGNED = 20;
-        private static final DateTimeFormatter IN_NAME =
-                DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
-
-        @Mixin
-        private ConfigurationOption config;
 
         @Option(
                 names = "--kind",
@@ -87,43 +240,6 @@ public final class DrillCommand extends CommandGroup {
         @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds; 3 unless given.")
         private int rounds = 3;
 
-        @Option(
-                names = "--recover-within",
-                paramLabel = "SECONDS",
-                description = "How long a round may take until every member is ready again; 120 unless given.")
-        private long recoverSeconds = 120;
-
-        @Option(
-                names = "--late",
-                paramLabel = "MS",
-                description = "An answer that takes longer counts as late; 1000 unless given.")
-        private long lateMillis = 1000;
-
-        @Option(
-                names = "--load",
-                paramLabel = "ADDRESS",
-                description = "If no validator uses the cluster yet: act as the node at this [[validator]] address, and"
-                        + " request twenty signatures per second. Needs --chain-id.")
-        private String address;
-
-        @Option(names = "--chain-id", paramLabel = "ID", description = "The chain that --load requests signatures for.")
-        private String chainId;
-
-        @Mixin
-        private ThrowAwayKeyOption throwAway;
-
-        @Option(names = "--yes", description = "Start without asking.")
-        private boolean yes;
-
-        @Option(
-                names = "--report",
-                paramLabel = "FILE",
-                description = "Report file, as JSON; raftkms-drill-TIME.json in the current directory unless given.")
-        private Path reportFile;
-
-        @Mixin
-        private ResultOption result;
-
         DrillFailoverCommand(Environment environment) {
             super(environment);
         }
@@ -131,38 +247,24 @@ public final class DrillCommand extends CommandGroup {
         @Override
         public Integer call() throws IOException, InterruptedException {
             require(rounds >= 1 && rounds <= MOST_ROUNDS, "--rounds is 1 to " + MOST_ROUNDS);
-            require(
-                    recoverSeconds >= 1 && recoverSeconds <= MOST_RECOVER_SECONDS,
-                    "--recover-within is 1 to " + MOST_RECOVER_SECONDS);
-            require(lateMillis >= 1, "--late is 1 or more");
             FailoverKind kind = FailoverKind.named(kindWord)
                     .orElseThrow(() -> usage("--kind is one of " + FailoverKind.words() + ", not " + kindWord));
             Instant now = environment.clock().instant();
-            Path file = environment.path(
-                    reportFile == null ? Path.of("raftkms-drill-" + IN_NAME.format(now) + ".json") : reportFile);
-            requireWritable(file);
+            Path file = prepare(now);
             Configuration configuration = config.configuration();
             SimulatedValidator node = node();
             try (LocalMembers members = new LocalMembers(configuration);
                     DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
-                FailoverDrill drill = new FailoverDrill(
-                        members,
-                        new FailoverDrill.Settings(
-                                kind, Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis)),
-                        err());
+                FailoverDrill drill = drill(members, kind);
                 ClusterReport before = drill.requireReady();
-                if (load == null && drill.signedLastMinute() == 0) {
-                    throw new CommandException(
-                            MessageCode.DRILL_REFUSED,
-                            "no vote was signed in the last minute, so no gap could be measured",
-                            "start the validator node; or, with a throw-away key, let the drill request signatures: --load"
-                                    + " tcp://HOST:PORT --chain-id ID");
-                }
-                confirm(before, members, kind, file);
-                if (load != null) {
-                    awaitSigners(List.of(node), List.of(address));
-                    begin(load, node.publicKey().bytes().toByteArray(), members, drill);
-                }
+                requireVotes(load, drill);
+                confirm(
+                        before,
+                        members,
+                        "Will " + rounds + " times " + kind.meaning() + ".",
+                        "Between rounds it waits up to " + recoverSeconds + " s for every member; the report goes to "
+                                + file + ".");
+                begin(load, members, drill);
                 DrillReport report = run(drill, before, kind, now, load);
                 write(file, report);
                 result.print(report, out -> {
@@ -170,63 +272,6 @@ public final class DrillCommand extends CommandGroup {
                     out.println("report: " + file);
                 });
                 return exitCode(report);
-            }
-        }
-
-        /** Checked before the drill, so that its report is not lost afterwards. */
-        private static void requireWritable(Path file) {
-            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new CommandException(MessageCode.FILE_EXISTS, "the report, " + file + ", already exists.");
-            }
-            Path directory = file.getParent();
-            if (!Files.isWritable(directory)) {
-                throw new CommandException(
-                        MessageCode.FILE_NOT_WRITTEN,
-                        "the report, " + file + ": " + directory + " cannot be written to");
-            }
-        }
-
-        /** The validator node of {@code --load}; null if the cluster has one. */
-        private SimulatedValidator node() {
-            if (address == null) {
-                return null;
-            }
-            require(chainId != null, "--load needs --chain-id");
-            throwAway.requireGivenOrTerminal();
-            NodeSettings settings = NodeSettings.defaults("drill", listenAddress("--load", address), chainId);
-            return new SimulatedValidator(settings, Observer.none(), environment.random(), environment.clock());
-        }
-
-        /** Says what will happen, and asks for confirmation unless an option gives it. */
-        private void confirm(ClusterReport before, LocalMembers members, FailoverKind kind, Path file) {
-            say("Cluster " + before.clusterId() + ", " + before.members().size() + " members, " + before.leader()
-                    + " leads; on this host: " + String.join(", ", members.names()) + ".");
-            say("Will " + rounds + " times " + kind.meaning() + ".");
-            say("Between rounds it waits up to " + recoverSeconds + " s for every member; the report goes to " + file
-                    + ".");
-            if (!yes) {
-                new Question(MessageCode.DRILL_NOT_CONFIRMED, "--yes")
-                        .require("drill", "Type \"drill\" to begin: ", "\"drill\"");
-            }
-        }
-
-        private void begin(DrillLoad load, byte[] publicKey, LocalMembers members, FailoverDrill drill)
-                throws InterruptedException {
-            throwAway.confirm(
-                    "The drill requests every height from the high-water mark on, on chain " + chainId + ".",
-                    publicKey);
-            long height = members.ledger().map(LedgerReport::keys).orElse(List.of()).stream()
-                    .filter(one -> one.chainId().equals(chainId))
-                    .mapToLong(one -> one.mark().height() + 1)
-                    .max()
-                    .orElseThrow(() ->
-                            new CommandException(MessageCode.DRILL_REFUSED, "no key is enrolled on chain " + chainId));
-            load.start(height);
-            if (!drill.awaitSigned(LOAD_SIGNED, LOAD_START)) {
-                throw new CommandException(
-                        MessageCode.DRILL_REFUSED,
-                        "the drill's own load got no " + LOAD_SIGNED + " signatures within " + LOAD_START.toSeconds()
-                                + " s");
             }
         }
 
@@ -264,17 +309,6 @@ public final class DrillCommand extends CommandGroup {
                     toDo);
         }
 
-        private static void write(Path file, DrillReport report) {
-            try {
-                Files.write(file, AdminJson.bytes(report), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-            } catch (IOException e) {
-                throw new CommandException(
-                        MessageCode.FILE_NOT_WRITTEN,
-                        "the report, " + file + ": " + Text.reason(e) + "\n" + AdminJson.text(report),
-                        e);
-            }
-        }
-
         private int exitCode(DrillReport report) {
             if (report.verdict().equals(DrillReport.NOT_RECOVERED)) {
                 throw new CommandException(
@@ -287,8 +321,108 @@ public final class DrillCommand extends CommandGroup {
         }
     }
 
+    /** {@code raftkms drill site}. */
+    @Command(
+            name = "site",
+            description = {
+                "Take all members of a site away for a time, and measure the effect on validator nodes. The members go"
+                        + " silent, as if their cables were pulled, and come back by their own timer, even if this command ends.",
+                "Run it on a member with the key in another site. Shows the plan and asks first. Starts only if every"
+                        + " member is running and ready, and a majority with the key remains."
+            },
+            exitCodeList = {
+                "0:votes were signed without the site, and none was late",
+                "2:wrong options or arguments",
+                "10:the configuration has errors",
+                "11:the report file already exists, or cannot be written",
+                "15:the member is not running",
+                "22:refused: a member is down or not ready, no majority with the key would remain, another drill runs, nobody"
+                        + " asks for votes, or nobody confirmed it",
+                "25:the site is back, but votes were late, or none was signed without it",
+                "32:the cluster was not whole again in time"
+            })
+    static final class DrillSiteCommand extends LiveDrill {
+        @Parameters(paramLabel = "SITE", description = "The site, as its members name it in [[cluster.member]].")
+        private String site;
+
+        @Option(
+                names = "--for",
+                required = true,
+                paramLabel = "SECONDS",
+                description = "How long the site stays silent: 5 to 600.")
+        private long seconds;
+
+        DrillSiteCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            require(
+                    seconds >= SiteDrills.FEWEST_SECONDS && seconds <= SiteDrills.MOST_SECONDS,
+                    "--for is " + SiteDrills.FEWEST_SECONDS + " to " + SiteDrills.MOST_SECONDS);
+            Instant now = environment.clock().instant();
+            Path file = prepare(now);
+            Configuration configuration = config.configuration();
+            SimulatedValidator node = node();
+            try (LocalMembers members = new LocalMembers(configuration);
+                    DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
+                ClusterReport before = members.status()
+                        .orElseThrow(
+                                () -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
+                SiteDrill drill = new SiteDrill(members, before, site, this::say);
+                FailoverDrill checks = drill(members, FailoverKind.TRANSFER);
+                checks.requireEveryMemberReady();
+                requireVotes(load, checks);
+                confirm(
+                        before,
+                        members,
+                        "Will silence site " + site + " for " + seconds + " s: " + String.join(", ", drill.away())
+                                + ". If another member fails meanwhile, signing may stop until then.",
+                        "Afterwards it waits up to " + recoverSeconds + " s for every member; the report goes to "
+                                + file + ".");
+                begin(load, members, checks);
+                Outage outage = drill.run(
+                        Duration.ofSeconds(seconds), Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis));
+                DrillReport.Load seen = load == null ? null : load.stop();
+                String verdict = outage.verdict(lateMillis);
+                boolean loadWasLate = seen != null && (seen.lost() > 0 || seen.longestMs() > lateMillis);
+                SiteReport report = new SiteReport(
+                        "raftkms-drill-site/1",
+                        now.toString(),
+                        before.clusterId(),
+                        site,
+                        drill.away(),
+                        seconds,
+                        lateMillis,
+                        outage,
+                        seen,
+                        loadWasLate && verdict.equals(DrillReport.HELD) ? DrillReport.LATE : verdict,
+                        switch (verdict) {
+                            case DrillReport.NOT_RECOVERED -> checks.advice();
+                            case SiteReport.STOPPED ->
+                                "see whether the members of the other sites reach the validator node; if the"
+                                        + " node asks rarely or waits long for a silent signer, drill with a longer --for";
+                            default -> null;
+                        });
+                write(file, report);
+                result.print(report, out -> {
+                    report.print(out);
+                    out.println("report: " + file);
+                });
+                if (verdict.equals(DrillReport.NOT_RECOVERED)) {
+                    throw new CommandException(
+                            MessageCode.DRILL_NOT_RECOVERED,
+                            recoverSeconds + " s after the silence of site " + site + " the cluster had not recovered",
+                            report.toDo());
+                }
+                return (report.verdict().equals(DrillReport.HELD) ? ExitCode.OK : ExitCode.FOUND).code();
+            }
+        }
+    }
+
     /** Requests signatures as a validator node, for drills on clusters that no validator uses yet. */
-    private static final class DrillLoad implements AutoCloseable {
+    static final class DrillLoad implements AutoCloseable {
         private static final double SIGNATURES_PER_SECOND = 20;
 
         private final SimulatedValidator node;
@@ -407,7 +541,11 @@ public final class DrillCommand extends CommandGroup {
          * @param lost requests without a signature after all tries of the node
          * @param longestMs longest time from a request's first try to its signature
          */
-        public record Load(String chainId, long firstHeight, int signed, int lost, long longestMs) {}
+        public record Load(String chainId, long firstHeight, int signed, int lost, long longestMs) {
+            String line() {
+                return "own load: " + signed + " signed, " + lost + " lost, longest " + longestMs + " ms";
+            }
+        }
 
         void print(PrintWriter out) {
             Table table = new Table(
@@ -435,8 +573,7 @@ public final class DrillCommand extends CommandGroup {
             }
             table.print(out);
             if (load != null) {
-                out.println("own load: " + load.signed() + " signed, " + load.lost() + " lost, longest "
-                        + load.longestMs() + " ms");
+                out.println(load.line());
             }
             out.println(
                     switch (verdict) {

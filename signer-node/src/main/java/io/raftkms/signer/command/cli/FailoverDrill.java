@@ -60,10 +60,7 @@ final class FailoverDrill {
      * @throws CommandException {@code DRILL_REFUSED}
      */
     ClusterReport requireReady() {
-        Optional<String> lacking = members.notReady();
-        if (lacking.isPresent()) {
-            throw new CommandException(MessageCode.DRILL_REFUSED, lacking.get());
-        }
+        requireEveryMemberReady();
         ClusterReport report = members.status()
                 .orElseThrow(() -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
         long needed = settings.kind() == FailoverKind.KILL ? 3 : 2;
@@ -82,6 +79,14 @@ final class FailoverDrill {
                     "add a second member with the key: raftkms cluster add");
         }
         return report;
+    }
+
+    /** @throws CommandException {@code DRILL_REFUSED} */
+    void requireEveryMemberReady() {
+        Optional<String> lacking = members.notReady();
+        if (lacking.isPresent()) {
+            throw new CommandException(MessageCode.DRILL_REFUSED, lacking.get());
+        }
     }
 
     /** How many votes and proposals were signed in the last minute. */

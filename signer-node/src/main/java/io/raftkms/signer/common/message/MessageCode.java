@@ -895,13 +895,13 @@ public enum MessageCode {
             2782,
             ExitCode.REFUSED,
             "Drill refused",
-            "A drill starts only while every member is running and ready, and while the validator asks for votes to measure.",
+            "A drill starts only while every member is running and ready, and while the validator asks for votes to measure. A site is taken away only if a majority with the key remains.",
             "Do what the message says; `raftkms cluster status` shows the members."),
     DRILL_NOT_CONFIRMED(
             2783,
             ExitCode.REFUSED,
             "Drill not confirmed",
-            "A drill takes leadership away, or kills a member, while validators are signing.",
+            "A drill takes leadership away, kills a member, or silences a site, while validators are signing.",
             "Run the command on a terminal and type the confirmation that it asks for, or add --yes."),
     DRILL_NOT_RECOVERED(
             3701,

@@ -209,6 +209,16 @@ public record ClusterReport(
             return place != null && place.drained();
         }
 
+        /** Null if the member has no site. */
+        public String site() {
+            return place == null ? null : place.site();
+        }
+
+        /** Null unless a site drill runs. */
+        public Drill drill() {
+            return place == null ? null : place.drill();
+        }
+
         /** Whether an operator or the member's own configuration keeps it from leading. */
         public boolean keptFromLeading() {
             return place != null && (place.drained() || place.neverLeader());
@@ -229,6 +239,8 @@ public record ClusterReport(
          * @param neverLeader whether its configuration keeps it from leading
          * @param whyLeader on the leader, a sentence on why this member leads; null on the others
          * @param guesses what became of the votes that it has guessed since its start; null if there are none
+         * @param site null if it has none
+         * @param drill the site drill that runs now; null if none does
          */
         public record Place(
                 boolean drained,
@@ -237,10 +249,36 @@ public record ClusterReport(
                 List<String> drift,
                 boolean neverLeader,
                 String whyLeader,
-                List<Guessed> guesses) {
+                List<Guessed> guesses,
+                String site,
+                Drill drill) {
+            /** For a member without a site. */
+            public Place(
+                    boolean drained,
+                    long appliedIndex,
+                    int entryVersion,
+                    List<String> drift,
+                    boolean neverLeader,
+                    String whyLeader,
+                    List<Guessed> guesses) {
+                this(drained, appliedIndex, entryVersion, drift, neverLeader, whyLeader, guesses, null, null);
+            }
+
             /** For a follower that may lead. */
             public Place(boolean drained, long appliedIndex, int entryVersion, List<String> drift) {
                 this(drained, appliedIndex, entryVersion, drift, false, null, null);
+            }
+        }
+
+        /**
+         * A site drill that runs.
+         *
+         * @param members names of the members that are silent
+         */
+        public record Drill(String site, List<String> members, long secondsLeft) {
+            public String sentence() {
+                return "site " + site + " (" + String.join(", ", members) + ") is silent for another " + secondsLeft
+                        + " s";
             }
         }
 

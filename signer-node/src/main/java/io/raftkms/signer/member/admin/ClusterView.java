@@ -200,6 +200,10 @@ public final class ClusterView {
 
     /** @param ofLeader what the leader says of itself, if this member knows it */
     private Optional<NotReady> notReady(Leadership now, Optional<MemberFacts> ofLeader) {
+        MemberFacts.Drill drill = ownFacts.get().drill();
+        if (drill != null && drill.members().contains(member.self().name())) {
+            return Optional.of(NotReady.silent(drill));
+        }
         Optional<String> waiting = member.waitingFor();
         if (waiting.isPresent()) {
             return waiting.map(NotReady::hello);

@@ -91,6 +91,12 @@ public record NotReady(String cause, String next) {
         return Optional.empty();
     }
 
+    static NotReady silent(MemberFacts.Drill drill) {
+        return new NotReady(
+                "this member is silent for a drill of site " + drill.site(),
+                "wait until it comes back by itself, or restart it to end its silence");
+    }
+
     static NotReady witnessLeads(MemberId witness) {
         return new NotReady(
                 "the witness " + witness.name() + " leads, and has no key",

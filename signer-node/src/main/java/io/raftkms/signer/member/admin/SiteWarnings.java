@@ -5,13 +5,18 @@ import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Warns when the loss of one more site would stop signing although a majority might be left. */
+/** The warnings about sites: one is away for a drill, or the key is left in only one. */
 final class SiteWarnings {
     private SiteWarnings() {}
 
     /** One sentence for each warning. */
     static List<String> of(ClusterReport report) {
         List<String> warnings = new ArrayList<>();
+        report.members().stream()
+                .filter(member -> member.facts() != null && member.facts().drill() != null)
+                .findFirst()
+                .ifPresent(member ->
+                        warnings.add("drill: " + member.facts().drill().sentence() + ", and comes back by itself"));
         // Without witnesses, the number of members that answer tells the same.
         if (report.leader() != null && report.members().stream().anyMatch(ClusterReport.Member::witness)) {
             for (LedgerReport.Key key : report.keys()) {

@@ -22,6 +22,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.ReloadReport;
+import io.raftkms.signer.member.admin.SiteDrills;
 import io.raftkms.signer.member.signing.LinkSettings;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.ValidatorLinks;
@@ -59,6 +60,7 @@ final class NodeReload {
     private final MemberKeys keys;
     private final ValidatorLinks links;
     private final MemberCertificates certificates;
+    private final SiteDrills drills;
     private final Consumer<LogSettings> logLevel;
     private final ScheduledExecutorService scheduler;
     private LogSettings.Level level;
@@ -76,6 +78,7 @@ final class NodeReload {
             MemberKeys keys,
             ValidatorLinks links,
             MemberCertificates certificates,
+            SiteDrills drills,
             Consumer<LogSettings> logLevel,
             ScheduledExecutorService scheduler) {
         this.started = started;
@@ -89,6 +92,7 @@ final class NodeReload {
         this.keys = keys;
         this.links = links;
         this.certificates = certificates;
+        this.drills = drills;
         this.logLevel = logLevel;
         this.scheduler = scheduler;
     }
@@ -126,6 +130,9 @@ final class NodeReload {
             changed.add("TLS: certificate " + certificates.own().serial() + " until "
                     + certificates.own().until());
         });
+        if (drills.useSite(next.cluster())) {
+            changed.add(drills.site() == null ? "no site" : "site " + drills.site());
+        }
         if (next.log().level() != level) {
             level = next.log().level();
             logLevel.accept(next.log());

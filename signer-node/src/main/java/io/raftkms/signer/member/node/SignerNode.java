@@ -52,6 +52,7 @@ import io.raftkms.signer.member.admin.MemberRoutes;
 import io.raftkms.signer.member.admin.PageRoutes;
 import io.raftkms.signer.member.admin.RecoveryCommands;
 import io.raftkms.signer.member.admin.RevokedRelays;
+import io.raftkms.signer.member.admin.SiteDrills;
 import io.raftkms.signer.member.admin.Successors;
 import io.raftkms.signer.member.admin.UpgradeCommands;
 import io.raftkms.signer.member.audit.AuditLog;
@@ -319,7 +320,9 @@ public final class SignerNode implements AutoCloseable {
                         HostNames.ofTheSystem()::addresses,
                         this::isEnrolled,
                         chain -> isEnrolled(chain) && member.group().voters().size() > 1),
-                random));
+                random,
+                raft.silence()));
+
         // Relays ask as links do, from their own hosts.
         ExecutorService blocking = Executors.newFixedThreadPool(ADMIN_THREADS, DaemonThreads.named("admin-work"));
         open.push(blocking::shutdownNow);
@@ -340,6 +343,15 @@ public final class SignerNode implements AutoCloseable {
                 keys::ids,
                 (key, proposal) -> guesses.expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId()));
 
+        SiteDrills drills = new SiteDrills(
+                member,
+                raft.silence(),
+                (from, path) -> audit.ifPresent(log -> log.forwarded(from, path)),
+                ticks,
+                System::nanoTime);
+        drills.useSite(configuration.cluster());
+        peers.serve(drills);
+
         // What this member tells the others and its operator.
         Supplier<MemberFacts> facts = () -> new MemberFacts(
                 version,
@@ -353,7 +365,9 @@ public final class SignerNode implements AutoCloseable {
                         membership.drift(),
                         configuration.neverLeader(),
                         candidacy.leadsDespite().orElse(placement.whyThisMemberLeads()),
-                        MemberFacts.Guessed.of(metrics.guesses())),
+                        MemberFacts.Guessed.of(metrics.guesses()),
+                        drills.site(),
+                        drills.running()),
                 certificateWatch.facts(),
                 commits.warnings(),
                 clock.millis(),
@@ -401,7 +415,7 @@ public final class SignerNode implements AutoCloseable {
         metrics.gauge(MetricFamily.DRAINED.series(), () -> drain.drained() ? 1 : 0);
 
         // Reports over HTTP, and commands over the socket.
-        reload = new NodeReload(configuration, secrets, openKeys, keys, links, certificates, logLevel, ticks);
+        reload = new NodeReload(configuration, secrets, openKeys, keys, links, certificates, drills, logLevel, ticks);
         LedgerCommands commands = new LedgerCommands(
                 member,
                 view,
@@ -436,12 +450,15 @@ public final class SignerNode implements AutoCloseable {
                         revoked,
                         new UpgradeCommands(member, commands, KnownVersions.newest()),
                         new LeadershipCommands(member, view, drain),
+                        drills.routes(view),
                         new PageRoutes(member, answers),
                         new MemberRoutes(member, answers, certificates, this::reload, clock, blocking))));
         listen(admin, configuration);
 
         // Here too, so that the admin side reports until the last request is answered. Closing twice does nothing.
         open.push(links);
+        // Links cannot close during a silence.
+        open.push(raft.silence()::endForGood);
         links.start();
         if (!configuration.isKeyless()) {
             placement.start();

@@ -1,8 +1,8 @@
 package io.raftkms.signer.member.signing;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.raftkms.consensus.Silence;
 import io.raftkms.signer.member.signing.Dialer.Transport;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
@@ -42,16 +42,29 @@ public final class ValidatorLinks implements AutoCloseable {
     private volatile Map<LinkId, Link> links = Map.of();
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** @param random source of ephemeral keys and redial pauses */
-    public ValidatorLinks(List<LinkSettings> validators, LinkCollaborators collaborators, SecureRandom random) {
-        this(validators, collaborators, random, Transport.available());
+    /**
+     * @param random source of ephemeral keys and redial pauses
+     * @param silence no byte passes a link during one
+     */
+    public ValidatorLinks(
+            List<LinkSettings> validators, LinkCollaborators collaborators, SecureRandom random, Silence silence) {
+        this(validators, collaborators, random, Transport.available(), silence);
     }
 
     ValidatorLinks(
             List<LinkSettings> validators, LinkCollaborators collaborators, SecureRandom random, Transport transport) {
+        this(validators, collaborators, random, transport, new Silence());
+    }
+
+    private ValidatorLinks(
+            List<LinkSettings> validators,
+            LinkCollaborators collaborators,
+            SecureRandom random,
+            Transport transport,
+            Silence silence) {
         int threads = Math.max(1, Math.min(MAX_LOOPS, validators.size()));
-        loops = new MultiThreadIoEventLoopGroup(
-                threads, new DefaultThreadFactory("link", true), transport.ioHandlerFactory());
+        loops = SilentLink.loops(
+                threads, new DefaultThreadFactory("link", true), transport.ioHandlerFactory(), silence);
         resolver = Executors.newCachedThreadPool(new DefaultThreadFactory("link-names", true));
         timings = collaborators.timings();
         this.collaborators = collaborators;

@@ -12,6 +12,7 @@
  *     keys: {chain_id: string, public_key: string, usable: boolean}[],
  *     disk: {state: string, warning: string | null} | null,
  *     place: {drained: boolean, applied_index: number, drift: string[], never_leader: boolean,
+ *         site: string | null, drill: {site: string, members: string[], seconds_left: number} | null,
  *         guesses: {chain_id: string, right: number, late: number, wrong: number}[] | null} | null,
  *     certificate: {warning: string | null} | null,
  *     commits: string[] | null, warnings: string[] | null}} Facts

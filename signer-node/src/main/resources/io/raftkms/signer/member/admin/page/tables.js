@@ -16,7 +16,7 @@ export function showMembers(status) {
     ...status.members.map(member => [
       member.name,
       role(member),
-      member.address,
+      member.address + (member.facts?.place?.site ? ` (${member.facts.place.site})` : ''),
       lag(member, newest),
       contact(member, status.self),
       member.facts?.version ?? NONE,

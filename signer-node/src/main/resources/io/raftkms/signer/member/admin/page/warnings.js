@@ -9,9 +9,11 @@ import { isConfigured } from './reports.js';
 
 /** @param {import('./reports.js').Status} status */
 export function showWarnings(status) {
+  // A member that is silent for a drill needs no help; the verdict warns of the drill.
+  const silent = status.members.flatMap(member => member.facts?.place?.drill?.members ?? []);
   const warnings = [
     ...status.verdict.warnings.map(what => ({ what: `${what}.`, help: '' })),
-    ...status.members.flatMap(ofMember),
+    ...status.members.filter(member => member.reachable || !silent.includes(member.name)).flatMap(ofMember),
     ...ofKeys(status),
     ...ofUnusedKeys(status),
   ];

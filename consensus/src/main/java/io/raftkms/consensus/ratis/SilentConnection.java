@@ -1,0 +1,78 @@
+package io.raftkms.consensus.ratis;
+
+import io.raftkms.consensus.Silence;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelDuplexHandler;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFactory;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelPromise;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.channel.ReflectiveChannelFactory;
+import org.apache.ratis.thirdparty.io.netty.channel.ServerChannel;
+import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
+import org.apache.ratis.util.NettyUtils;
+
+/**
+ * Makes a connection to one of this member's ports follow its {@link Silence}. It sits below TLS, so it holds for every
+ * call, handshake and ping. During a silence it drops all bytes in both directions and does not close. A connection
+ * that has lost a byte carries none again, and is closed when the silence ends.
+ */
+public final class SilentConnection extends ChannelDuplexHandler {
+    private final Silence silence;
+    private boolean broken;
+
+    SilentConnection(Silence silence) {
+        this.silence = silence;
+    }
+
+    /** Runs a port on these threads, and gives each of its connections this handler. */
+    public static NettyServerBuilder onEach(NettyServerBuilder port, EventLoopGroup threads, Silence silence) {
+        ChannelFactory<ServerChannel> plain = new ReflectiveChannelFactory<>(NettyUtils.getServerChannelClass(threads));
+        ChannelFactory<ServerChannel> listening = () -> {
+            ServerChannel channel = plain.newChannel();
+            channel.pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+                @Override
+                public void channelRead(ChannelHandlerContext context, Object accepted) {
+                    ((Channel) accepted).pipeline().addFirst(new SilentConnection(silence));
+                    context.fireChannelRead(accepted);
+                }
+            });
+            return channel;
+        };
+        return port.channelFactory(listening).bossEventLoopGroup(threads).workerEventLoopGroup(threads);
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object bytes) {
+        if (loses(context)) {
+            ReferenceCountUtil.release(bytes);
+        } else {
+            context.fireChannelRead(bytes);
+        }
+    }
+
+    @Override
+    public void write(ChannelHandlerContext context, Object bytes, ChannelPromise written) {
+        if (loses(context)) {
+            ReferenceCountUtil.release(bytes);
+            written.trySuccess();
+        } else {
+            context.write(bytes, written);
+        }
+    }
+
+    @Override
+    public void close(ChannelHandlerContext context, ChannelPromise closed) {
+        silence.afterwards(() -> context.close(closed));
+    }
+
+    private boolean loses(ChannelHandlerContext context) {
+        if (!broken && silence.isOn()) {
+            broken = true;
+            silence.afterwards(context::close);
+        }
+        return broken;
+    }
+}
