@@ -110,8 +110,8 @@ class WitnessLifecycle {
         witness.stop();
         renew(witness);
         Path file = witness.configuration();
-        String signing =
-                Files.readString(cluster.member("a").configuration()).replaceFirst("(?s).*?\\[\\[chain]]", "[[chain]]");
+        String signing = Files.readString(cluster.member("a").configuration())
+                .replaceFirst("(?s).*?\\[\\[validator]]", "[[validator]]");
         Files.writeString(file, Files.readString(file).replace("witness = true\n", "") + signing);
         cluster.start();
         Awaitility.await("the witness follows")
@@ -194,7 +194,8 @@ class WitnessLifecycle {
 
     private static void assertRefused(Member witness, String... words) throws Exception {
         Program.Outcome outcome = witness.attempt(words);
-        assertThat(outcome.errors()).contains("RK-2712", "from the witness " + witness.name());
+        assertThat(outcome.errors())
+                .contains("RK-2712", "does not take this command from the witness " + witness.name());
         assertThat(outcome.exitCode()).isEqualTo(REFUSED);
     }
 }

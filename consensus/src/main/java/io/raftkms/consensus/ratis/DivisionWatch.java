@@ -42,6 +42,7 @@ public final class DivisionWatch implements Runnable {
     private long forcedIndex = -1;
     private long forcedSince;
     private long electionSince;
+    private boolean electionWasMissing;
     private boolean halted;
 
     /**
@@ -98,9 +99,12 @@ public final class DivisionWatch implements Runnable {
 
     private boolean electionIsMissing() {
         long now = nanoTime.getAsLong();
-        if (!division.getInfo().isCandidate() || electionRuns.getAsBoolean()) {
+        boolean missing = division.getInfo().isCandidate() && !electionRuns.getAsBoolean();
+        // Counts from the first look that finds none: after the process has stood still, one look proves nothing.
+        if (!missing || !electionWasMissing) {
             electionSince = now;
         }
+        electionWasMissing = missing;
         return now - electionSince > ELECTION_MISSING.toNanos();
     }
 

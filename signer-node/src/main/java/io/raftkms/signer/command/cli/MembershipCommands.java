@@ -149,7 +149,7 @@ final class MembershipCommands {
             require(
                     !like.isWitness() || listener || argument.witness(),
                     like.file()
-                            + " is of a witness and names no chains or keys: give -c the file of a member with keys");
+                            + " is of a witness and names no validator nodes or keys: give -c the file of a member with keys");
             Path home = environment.path(out);
             Path ca = environment.path(authority);
             // The places where homes usually are: next to a known home, next to the new one, next to the CA, and here.

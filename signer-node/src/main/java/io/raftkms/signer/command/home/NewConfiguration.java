@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
 import io.raftkms.signer.command.home.ClusterHomes.ClusterPlan;
 import io.raftkms.signer.command.home.ClusterHomes.MemberPlan;
+import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.ConfigurationFile;
 import io.raftkms.signer.common.config.ConfigurationReading;
@@ -51,8 +52,8 @@ public final class NewConfiguration {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
         if (self.id().isWitness()) {
-            return toml.append("# This member is a witness: it has no chains, validator nodes or keys.\n")
-                    .toString();
+            appendOfWitness(toml, List.of(cluster.chainId()));
+            return toml.toString();
         }
         toml.append("[[chain]]\n");
         append(toml, "id", cluster.chainId());
@@ -119,6 +120,16 @@ public final class NewConfiguration {
             toml.append("witness = true\n");
         }
         site.ifPresent(name -> append(toml, "site", name));
+    }
+
+    /** A witness uses no chain, but commands check {@code --chain-id} against the file. */
+    private static void appendOfWitness(StringBuilder toml, List<String> chainIds) {
+        toml.append("# This member is a witness: it has no validator nodes and no keys.\n");
+        for (String id : chainIds) {
+            toml.append("[[chain]]\n");
+            append(toml, "id", id);
+            toml.append("key_format = { type = \"hex\" }\n\n");
+        }
     }
 
     private static void appendHttp(StringBuilder toml, MemberPlan self) {
@@ -193,6 +204,9 @@ public final class NewConfiguration {
         }
         members.forEach(member -> appendMember(toml, member, Optional.ofNullable(sites.get(member.id()))));
         appendHttp(toml, self);
+        if (self.id().isWitness()) {
+            appendOfWitness(toml, other.chains().stream().map(ChainSettings::id).toList());
+        }
         boolean keyless = self.id().isWitness()
                 || members.stream().anyMatch(member -> member.id().equals(self.id()) && member.listener());
         boolean keeps = false;

@@ -16,6 +16,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MemberArgumentTest {
+    @Test
+    void witnessGetsAnIdThatSaysSoAndNeedsAMemberWithKeys() {
+        MemberArgument witness = MemberArgument.parse("w=10.0.0.3,site=lon,witness");
+
+        assertThat(new MemberArgument.MemberPlans(new SecureRandom())
+                        .plan(List.of(MemberArgument.parse("a=10.0.0.1"), witness)))
+                .map(plan -> plan.id().isWitness() + " " + plan.site().orElse("none"))
+                .containsExactly("false none", "true lon");
+        assertThatThrownBy(() -> new MemberArgument.MemberPlans(new SecureRandom()).plan(List.of(witness)))
+                .hasMessageContaining("all members are witnesses");
+        assertThatThrownBy(() -> MemberArgument.parse("w=10.0.0.3,site=")).hasMessageContaining("is not a site");
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',
