@@ -10,10 +10,12 @@ import io.raftkms.signer.member.signing.LinkStatus;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.BiConsumer;
@@ -24,9 +26,12 @@ import java.util.stream.Stream;
  * Leaves a validator node to the member that is nearest to it. A node takes its signatures from the member that
  * connected first. This member makes way if another one waits at the node whose round trip takes less than half as long
  * and is shorter by at least {@value #LEAST_MILLIS} ms.
+ *
+ * <p>The node then turns to the next member in its queue, which may be far away too. So a far member that waits watches for
+ * the same condition, and passes the node on at its first request. It does not leave the queue before that, since a dead
+ * connection there costs a node with the old accept loop 3 s.
  */
 final class NearestMember {
-    /** Short, because the node may first turn to a third member, which has to make way too. */
     static final Duration CHECK_INTERVAL = Duration.ofSeconds(2);
     /** A link that made way does not do so again for this long: the nearer member may be unable to reach the leader. */
     static final Duration CALM = Duration.ofMinutes(1);
@@ -34,6 +39,9 @@ final class NearestMember {
     static final int LEAST_MILLIS = 5;
 
     private static final Duration ANSWER = Duration.ofSeconds(1);
+    /** A member that has waited this long was seen by every other member that waits. */
+    private static final Duration KNOWN_TO_ALL = CHECK_INTERVAL.plus(ANSWER);
+
     private static final double NANOS_PER_MILLI = 1e6;
 
     private final ClusterMember member;
@@ -54,16 +62,32 @@ final class NearestMember {
     void check(Instant now) {
         List<LinkStatus> own = links.get();
         for (LinkStatus link : own) {
-            boolean settled = link.state() == LinkState.ADMITTED
-                    && Duration.between(link.since(), now).compareTo(CHECK_INTERVAL) >= 0;
-            Instant before = madeWay.getOrDefault(link.id(), Instant.EPOCH);
-            boolean calm = Duration.between(before, now).compareTo(CALM) >= 0;
             double millis = link.roundTrip().orElse(Duration.ZERO).toNanos() / NANOS_PER_MILLI;
-            if (settled && calm && millis >= LEAST_MILLIS) {
-                boolean only = isOnly(
-                        own.stream().map(one -> one.id().chainId()), link.id().chainId());
-                askOthers(link.id(), millis, only, now);
+            Instant before = madeWay.getOrDefault(link.id(), Instant.EPOCH);
+            boolean mayLeave = link.state() == LinkState.ADMITTED
+                    && Duration.between(link.since(), now).compareTo(CHECK_INTERVAL) >= 0
+                    && Duration.between(before, now).compareTo(CALM) >= 0;
+            if (millis < LEAST_MILLIS || !(mayLeave || link.state() == LinkState.PARKED)) {
+                continue;
             }
+            boolean only = isOnly(
+                    own.stream().map(one -> one.id().chainId()), link.id().chainId());
+            CompletableFuture<Void> unused = askOthers(link.id(), only).thenAccept(others -> {
+                Optional<Rival> nearest = others.stream()
+                        .filter(other -> other.is(LinkState.PARKED) && other.isNearerThan(millis))
+                        .filter(other -> mayLeave
+                                ? other.link().sinceSeconds() >= KNOWN_TO_ALL.toSeconds()
+                                : others.stream()
+                                        .anyMatch(holder ->
+                                                holder.is(LinkState.ADMITTED) && other.isNearerThan(holder.millis())))
+                        .min(Comparator.comparingDouble(Rival::millis));
+                nearest.ifPresent(other -> {
+                    if (mayLeave) {
+                        madeWay.put(link.id(), now);
+                    }
+                    makeWay.accept(link.id(), reason(other.member(), other.millis(), millis));
+                });
+            });
         }
     }
 
@@ -71,17 +95,19 @@ final class NearestMember {
         return chains.filter(chain::equals).count() == 1;
     }
 
-    private void askOthers(LinkId link, double millis, boolean only, Instant now) {
-        member.status().members().stream()
+    /** The links to the same node of those other voters that answer in time. */
+    private CompletableFuture<List<Rival>> askOthers(LinkId link, boolean only) {
+        return member.status().members().stream()
                 .filter(one -> one.role() != Leadership.Role.LISTENER)
                 .map(GroupStatus.Member::id)
                 .filter(id -> !id.equals(member.self()))
-                .forEach(id -> MemberFacts.of(member, id, ANSWER)
-                        .thenAccept(facts -> nearer(facts, link, millis, only).ifPresent(theirs -> {
-                            madeWay.put(link, now);
-                            makeWay.accept(link, reason(id, theirs, millis));
-                        }))
-                        .exceptionally(unreachable -> null));
+                .map(id -> MemberFacts.of(member, id, ANSWER)
+                        .thenApply(facts -> atSameNode(facts, link, only).map(theirs -> new Rival(id, theirs)))
+                        .exceptionally(unreachable -> Stream.empty()))
+                .reduce(
+                        CompletableFuture.completedFuture(Stream.empty()),
+                        (some, more) -> some.thenCombine(more, Stream::concat))
+                .thenApply(Stream::toList);
     }
 
     private static String reason(MemberId nearer, double theirs, double millis) {
@@ -94,17 +120,28 @@ final class NearestMember {
     }
 
     /**
-     * The round trip time of another member, if it waits at the same node and is nearer. Sites may reach a node under
-     * different addresses. So if both members have only one link for the chain, it counts as the same node.
+     * Sites may reach a node under different addresses. So if both members have only one link for the chain, it counts as
+     * the same node.
      */
-    private static Optional<Double> nearer(MemberFacts facts, LinkId link, double millis, boolean only) {
+    private static Stream<MemberFacts.Link> atSameNode(MemberFacts facts, LinkId link, boolean only) {
         boolean theirOnly = only && isOnly(facts.links().stream().map(MemberFacts.Link::chainId), link.chainId());
         return facts.links().stream()
-                .filter(theirs -> theirs.chainId().equals(link.chainId()))
-                .filter(theirs -> theirOnly || theirs.validator().equals(link.validator()))
-                .filter(theirs -> theirs.state().equals(LinkState.PARKED.text()) && theirs.roundTripMs() != null)
-                .map(MemberFacts.Link::roundTripMs)
-                .filter(theirs -> 2 * theirs < millis && millis - theirs >= LEAST_MILLIS)
-                .findFirst();
+                .filter(theirs -> theirs.chainId().equals(link.chainId()) && theirs.roundTripMs() != null)
+                .filter(theirs -> theirOnly || theirs.validator().equals(link.validator()));
+    }
+
+    /** The link of another member to the same node. */
+    private record Rival(MemberId member, MemberFacts.Link link) {
+        boolean is(LinkState state) {
+            return link.state().equals(state.text());
+        }
+
+        double millis() {
+            return link.roundTripMs();
+        }
+
+        boolean isNearerThan(double otherMillis) {
+            return 2 * millis() < otherMillis && otherMillis - millis() >= LEAST_MILLIS;
+        }
     }
 }

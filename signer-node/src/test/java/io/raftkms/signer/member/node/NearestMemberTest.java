@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class NearestMemberTest {
@@ -46,6 +47,7 @@ class NearestMemberTest {
     void keepsANodeThatCameBackForAWhile() {
         links.add(admitted(NODE, 40));
         member.answerStatus(FakeMember.B, facts(link("parked", NODE, 0.3)));
+        member.answerStatus(FakeMember.C, facts());
         nearest.check(NOW);
 
         nearest.check(NOW.plus(NearestMember.CALM).minusSeconds(1));
@@ -60,6 +62,52 @@ class NearestMemberTest {
         links.add(admitted(NODE, 40));
         member.answerStatus(FakeMember.B, facts(link("dialing", NODE, 0.3)));
         member.answerStatus(FakeMember.C, facts(link("parked", NODE, null)));
+
+        nearest.check(NOW);
+
+        assertThat(madeWay).isEmpty();
+    }
+
+    @Test
+    void makesWayAlthoughAThirdMemberDoesNotAnswer() {
+        links.add(admitted(NODE, 40));
+        member.answerStatus(FakeMember.B, facts(link("parked", NODE, 0.3)));
+
+        nearest.check(NOW);
+        member.statusCalls.forEach(call -> call.reply().completeExceptionally(new TimeoutException()));
+
+        assertThat(madeWay).hasSize(1);
+    }
+
+    @Test
+    void staysUntilAllOthersHaveSeenTheNearerMember() {
+        links.add(admitted(NODE, 40));
+        member.answerStatus(
+                FakeMember.B, facts(new MemberFacts.Link("chain-1", NODE, "parked", 2, 0, null, null, 0.3, null)));
+        member.answerStatus(FakeMember.C, facts(link("parked", NODE, 39.0)));
+
+        nearest.check(NOW);
+
+        assertThat(madeWay).isEmpty();
+    }
+
+    @Test
+    void aFarMemberThatWaitsMakesWayAsLongAsAnotherFarOneHasTheNode() {
+        links.add(own(LinkState.PARKED, NODE, 40));
+        member.answerStatus(FakeMember.B, facts(link("admitted", NODE, 39.0)));
+        member.answerStatus(FakeMember.C, facts(link("parked", NODE, 0.3)));
+
+        nearest.check(NOW);
+        nearest.check(NOW.plus(NearestMember.CHECK_INTERVAL));
+
+        assertThat(madeWay).hasSize(2).allMatch(why -> why.contains("member c is nearer"));
+    }
+
+    @Test
+    void aFarMemberThatWaitsStaysReadyToTakeOverFromANearOne() {
+        links.add(own(LinkState.PARKED, NODE, 40));
+        member.answerStatus(FakeMember.B, facts(link("admitted", NODE, 0.4)));
+        member.answerStatus(FakeMember.C, facts(link("parked", NODE, 0.3)));
 
         nearest.check(NOW);
 
@@ -89,11 +137,15 @@ class NearestMemberTest {
     }
 
     private static LinkStatus admitted(String validator, long connectMillis) {
+        return own(LinkState.ADMITTED, validator, connectMillis);
+    }
+
+    private static LinkStatus own(LinkState state, String validator, long connectMillis) {
         return new LinkStatus(
                 new LinkId("chain-1", validator),
                 new ValidatorAddress.Unix(Path.of("/run/node.sock")),
                 LinkMode.ALL,
-                LinkState.ADMITTED,
+                state,
                 NOW.minusSeconds(60),
                 Optional.empty(),
                 7,
