@@ -31,6 +31,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +45,9 @@ import java.util.stream.Stream;
 public final class Kills {
     /** At this rate, a request is on its way at about every other kill. */
     private static final int RATE = 100;
+
+    /** A height has three requests. */
+    private static final long HEIGHT_MICROS = 3 * 1_000_000 / RATE;
 
     private static final Duration MINUTE = Duration.ofSeconds(60);
 
@@ -195,6 +200,8 @@ public final class Kills {
         for (Member member : run.members().members()) {
             logged.put(member, Files.size(member.log()));
         }
+        // A signature has just come. Without this pause, every kill would hit about the same phase of a request.
+        TimeUnit.MICROSECONDS.sleep(ThreadLocalRandom.current().nextLong(HEIGHT_MICROS));
         Strikes.Felt felt = strikes.strike(kind.fault, kind.victim, struck -> {
             if (kind.fault == Fault.STOP && !leadershipMoved(struck, logged.get(struck))) {
                 faults.add("member " + struck.name() + " stopped before leadership had moved");
