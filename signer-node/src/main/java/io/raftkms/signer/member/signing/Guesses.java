@@ -276,6 +276,11 @@ public final class Guesses {
                     forget(own);
                 }
             });
+            if (!own.made.isDone()) {
+                // The other validators prevote meanwhile, so the node will ask for the precommit right after this
+                // answer.
+                precommitAfter(asked).ifPresent(this::guess);
+            }
             return Optional.of(own.made.thenApply(outcome -> isTaken(outcome) && maySign(own.guess)
                     ? Optional.of(new ReadyGuess(own.expected, recorded))
                     : forget(own)));

@@ -245,6 +245,36 @@ class GuessesTest {
     }
 
     @Test
+    void aPrecommitIsGuessedWhileTheGuessOfItsPrevoteIsUnderWay() {
+        member.guesses.expectPrevote(member.keyId, 5, 0, Requests.BLOCK);
+
+        CompletableFuture<SignatureResult> prevote = member.answer(request(prevote(5)));
+
+        List<Submitted> both = List.copyOf(member.cluster.submitted);
+        assertThat(both).hasSize(2).allMatch(one -> one.command() instanceof Command.Guess);
+        both.forEach(member.cluster::commit);
+        assertThat(prevote.join()).isInstanceOf(SignatureResult.Signed.class);
+        member.cluster.commit(member.cluster.lastSubmitted());
+        assertThat(key().mark().step()).isEqualTo(Step.PREVOTE);
+        assertThat(member.answer(request(precommit(5, ByteString.EMPTY))))
+                .isCompletedWithValueMatching(SignatureResult.Signed.class::isInstance);
+        assertThat(member.guessed).containsExactly(Result.LATE, Result.RIGHT);
+    }
+
+    @Test
+    void aVoteForNilFollowsALatePrevote() {
+        member.guesses.expectPrevote(member.keyId, 5, 0, Requests.BLOCK);
+        member.answer(request(prevote(5)));
+        List.copyOf(member.cluster.submitted).forEach(member.cluster::commit);
+
+        CompletableFuture<SignatureResult> nil = member.answer(request(NIL));
+        member.cluster.submitted.stream().skip(2).toList().forEach(member.cluster::commit);
+
+        assertThat(nil).isCompletedWithValueMatching(SignatureResult.Signed.class::isInstance);
+        assertThat(key().guesses()).isEmpty();
+    }
+
+    @Test
     void aProposalFarAheadIsNotBelieved() {
         member.guesses.expectPrevote(member.keyId, 6, 0, Requests.BLOCK);
         member.guesses.expectPrevote(member.keyId, 3, 0, Requests.BLOCK);
