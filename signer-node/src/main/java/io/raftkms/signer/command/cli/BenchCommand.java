@@ -3,6 +3,7 @@ package io.raftkms.signer.command.cli;
 import io.raftkms.signer.command.cli.DemoCommand.LocalHomes;
 import io.raftkms.signer.command.cli.NodeCommand.NodeOption;
 import io.raftkms.signer.command.cli.NodeCommand.ObservationOutput;
+import io.raftkms.signer.command.demo.SiteNetwork;
 import io.raftkms.signer.command.demo.SitesRun;
 import io.raftkms.signer.command.demo.SitesRun.SitesReport;
 import io.raftkms.signer.command.simulator.BenchReport;
@@ -140,7 +141,8 @@ final class BenchCommand extends NodeCommand {
             names = "--round-trip",
             paramLabel = "MS",
             description = "Instead of waiting for a signer, run three members MS milliseconds apart, with the node next"
-                    + " to one of them, and show how the link and leadership move to that member. Takes two minutes;"
+                    + " to one of them, and show how the link and leadership move to that member. As root, the sites"
+                    + " are network namespaces; otherwise proxies delay the data. Takes two minutes;"
                     + " only --json can be combined with it.")
     private Integer roundTrip;
 
@@ -289,6 +291,16 @@ final class BenchCommand extends NodeCommand {
         require(
                 listen == null && chainId == null,
                 "--round-trip runs a cluster of its own: leave out --listen and --chain-id");
+        Optional<String> obstacle = SiteNetwork.obstacle();
+        if (obstacle.isEmpty() && !SiteNetwork.isInNewNamespace()) {
+            List<String> arguments = new ArrayList<>(List.of("bench", "--round-trip=" + roundTrip));
+            if (json != null) {
+                arguments.add("--json=" + environment.path(json));
+            }
+            return SiteNetwork.runAgainInNewNamespace(arguments);
+        }
+        say(obstacle.map(why -> "proxies delay the data, since network namespaces cannot be made here: " + why)
+                .orElse("each site is a network namespace, and every packet between them is delayed"));
         LocalHomes homes = new LocalHomes(environment);
         Path base = homes.directory(null);
         try {
@@ -299,7 +311,7 @@ final class BenchCommand extends NodeCommand {
                     environment.random(),
                     environment.clock(),
                     err());
-            SitesReport report = run.run();
+            SitesReport report = obstacle.isEmpty() ? run.runInNamespaces() : run.runWithProxies();
             report.print(out());
             if (json != null) {
                 Files.write(environment.path(json), AdminJson.bytes(report));

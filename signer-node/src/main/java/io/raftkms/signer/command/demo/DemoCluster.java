@@ -65,6 +65,18 @@ public final class DemoCluster implements AutoCloseable {
             List<String> members,
             int validatorPort)
             throws IOException {
+        return create(base, clusterInit, random, chainId, members, "127.0.0.1:" + validatorPort);
+    }
+
+    /** Likewise, for a validator node at {@code HOST:PORT}. */
+    static DemoCluster create(
+            Path base,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            String chainId,
+            List<String> members,
+            String validator)
+            throws IOException {
         Path keyFile = base.resolve("priv_validator_key.json");
         try (SecretSeed seed = SecretSeed.random(random)) {
             byte[] content = new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode();
@@ -75,7 +87,7 @@ public final class DemoCluster implements AutoCloseable {
         Path directory = base.resolve("cluster");
         List<String> arguments = new ArrayList<>(List.of("cluster", "init", "--chain-id", chainId));
         members.forEach(member -> arguments.addAll(List.of("--member", member)));
-        arguments.addAll(List.of("--validator", "tcp://127.0.0.1:" + validatorPort));
+        arguments.addAll(List.of("--validator", "tcp://" + validator));
         arguments.addAll(List.of("--key", keyFile.toString(), "--out", directory.toString()));
         clusterInit.accept(arguments);
         return new DemoCluster(directory);
@@ -83,16 +95,16 @@ public final class DemoCluster implements AutoCloseable {
 
     public void start() throws IOException {
         for (String name : NAMES) {
-            start(name, List.of());
+            start(name, OwnProgram.start(home(name)));
         }
     }
 
     /**
      * Starts one member; the others can be started later.
      *
-     * @param properties system properties for its program, as {@code -Dname=value}
+     * @param command runs {@code raftkms start} with its {@link #home}
      */
-    void start(String name, List<String> properties) throws IOException {
+    void start(String name, List<String> command) throws IOException {
         PrintWriter log = new PrintWriter(
                 Files.newBufferedWriter(
                         directory.resolve(name + ".log"),
@@ -100,7 +112,7 @@ public final class DemoCluster implements AutoCloseable {
                         StandardOpenOption.CREATE,
                         StandardOpenOption.APPEND),
                 true);
-        members.put(name, MemberProcess.start(name, home(name), properties, log::println));
+        members.put(name, MemberProcess.start(name, command, log::println));
     }
 
     /** Stops one member in the regular way; it can be started again. */
@@ -211,17 +223,12 @@ public final class DemoCluster implements AutoCloseable {
          * @param lines called with every line of its output, on a thread of its own
          */
         public static MemberProcess start(String name, Path configuration, Consumer<String> lines) throws IOException {
-            return start(name, configuration, List.of(), lines);
+            return start(name, OwnProgram.start(configuration), lines);
         }
 
-        /**
-         * Likewise.
-         *
-         * @param properties system properties for its program, as {@code -Dname=value}
-         */
-        static MemberProcess start(String name, Path configuration, List<String> properties, Consumer<String> lines)
+        private static MemberProcess start(String name, List<String> command, Consumer<String> lines)
                 throws IOException {
-            Process process = new ProcessBuilder(OwnProgram.start(configuration, properties))
+            Process process = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectInput(
                             ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))

@@ -21,6 +21,7 @@ import io.raftkms.signer.command.simulator.BenchReport.OneNodeLoad;
 import io.raftkms.signer.command.simulator.Load.LoadReport;
 import io.raftkms.signer.command.simulator.NodeSettings;
 import io.raftkms.signer.command.simulator.SimulatedValidator;
+import io.raftkms.signer.common.OwnProgram;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
@@ -40,9 +41,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
- * Simulates three sites on one machine: three members with delaying proxies between them, and a validator node in the
+ * Simulates three sites on one machine: three members with a {@link SiteNetwork} or delaying proxies between them, and a validator node in the
  * site of member a. At first member a does not run, so the link and leadership begin in the wrong places.
  */
 public final class SitesRun {
@@ -53,6 +56,7 @@ public final class SitesRun {
     private static final long HEIGHTS_TO_SETTLE = 400;
 
     private static final int PORTS = 3;
+    private static final List<String> FAR = List.of("b", "c");
 
     private final Path base;
     private final Duration roundTrip;
@@ -80,8 +84,39 @@ public final class SitesRun {
         this.say = say;
     }
 
-    /** Runs the simulation on the calling thread, which takes about two minutes. */
-    public SitesReport run() throws IOException, InterruptedException {
+    /**
+     * Runs the simulation on the calling thread, which takes about two minutes. This process must be {@linkplain
+     * SiteNetwork#isInNewNamespace in a new network namespace}.
+     */
+    public SitesReport runInNamespaces() throws IOException, InterruptedException {
+        FirstSignature first = new FirstSignature(observation -> {});
+        String host = SiteNetwork.address(0);
+        NodeSettings node = NodeSettings.defaults("sites", new InetSocketAddress(host, 0), CHAIN);
+        List<String> members = DemoCluster.NAMES.stream()
+                .map(name -> name + "=" + SiteNetwork.address(DemoCluster.NAMES.indexOf(name)))
+                .toList();
+        try (SiteNetwork network = SiteNetwork.open(members.size(), roundTrip);
+                SimulatedValidator validator = new SimulatedValidator(node, first, random, clock)) {
+            int port = ((InetSocketAddress) validator.listen(Duration.ZERO)).getPort();
+            try (DemoCluster cluster =
+                    DemoCluster.create(base, clusterInit, random, CHAIN, members, host + ":" + port)) {
+                return measure(
+                        cluster,
+                        validator,
+                        first,
+                        name -> Stream.concat(
+                                        network.enter(DemoCluster.NAMES.indexOf(name)).stream(),
+                                        OwnProgram.start(cluster.home(name)).stream())
+                                .toList());
+            }
+        }
+    }
+
+    /**
+     * The same without privileges. Proxies do not delay the handshake of TCP, by which members measure their distance to
+     * the node, so the far members are told their distance.
+     */
+    public SitesReport runWithProxies() throws IOException, InterruptedException {
         FirstSignature first = new FirstSignature(observation -> {});
         NodeSettings node = NodeSettings.defaults("sites", loopback(0), CHAIN);
         try (DelayingProxies proxies = new DelayingProxies(roundTrip);
@@ -92,28 +127,41 @@ public final class SitesRun {
             int fromAfar = free.get(ports);
             proxies.open(loopback(fromAfar), beside);
             try (DemoCluster cluster = cluster(proxies, free, beside.getPort())) {
-                for (String far : List.of("b", "c")) {
-                    replace(cluster.home(far), "127.0.0.1:" + beside.getPort(), "127.0.0.1:" + fromAfar);
-                    cluster.start(far, List.of("-Draftkms.simulated.distance.ms=" + roundTrip.toMillis()));
+                for (String name : FAR) {
+                    replace(cluster.home(name), "127.0.0.1:" + beside.getPort(), "127.0.0.1:" + fromAfar);
                 }
-                // The first start of a cluster needs all of its members.
-                cluster.start("a", List.of());
-                cluster.enrol(CHAIN);
-                cluster.stop("a");
-                validator.refreshPublicKey();
-                return measure(cluster, validator, first);
+                List<String> far = List.of("-Draftkms.simulated.distance.ms=" + roundTrip.toMillis());
+                return measure(
+                        cluster,
+                        validator,
+                        first,
+                        name -> OwnProgram.start(cluster.home(name), FAR.contains(name) ? far : List.of()));
             }
         }
     }
 
-    private SitesReport measure(DemoCluster cluster, SimulatedValidator validator, FirstSignature first)
+    /** @param command starts the member of that name in its site */
+    private SitesReport measure(
+            DemoCluster cluster,
+            SimulatedValidator validator,
+            FirstSignature first,
+            Function<String, List<String>> command)
             throws IOException, InterruptedException {
+        // The first start of a cluster needs all of its members.
+        for (String name : DemoCluster.NAMES) {
+            replace(cluster.home(name), "profile = \"lan\"", "profile = \"region\"");
+            cluster.start(name, command.apply(name));
+        }
+        cluster.enrol(CHAIN);
+        cluster.stop("a");
+        validator.refreshPublicKey();
+
         List<SitesReport.Stage> stages = new ArrayList<>();
         long height = 1;
         tell("members b and c sign; the node is beside a, which is stopped");
         stages.add(stage("without member a", cluster, load(validator, first, height, HEIGHTS_TO_MEASURE)));
         height += HEIGHTS_TO_MEASURE;
-        cluster.start("a", List.of());
+        cluster.start("a", command.apply("a"));
         tell("member a starts again; the node asks on for a minute");
         load(validator, first, height, HEIGHTS_TO_SETTLE);
         height += HEIGHTS_TO_SETTLE;
@@ -154,11 +202,7 @@ public final class SitesRun {
             proxies.open(loopback(raft), new InetSocketAddress(bound, raft));
             proxies.open(loopback(peer), new InetSocketAddress(bound, peer));
         }
-        DemoCluster cluster = DemoCluster.create(base, clusterInit, random, CHAIN, members, validatorPort);
-        for (String name : DemoCluster.NAMES) {
-            replace(cluster.home(name), "profile = \"lan\"", "profile = \"region\"");
-        }
-        return cluster;
+        return DemoCluster.create(base, clusterInit, random, CHAIN, members, validatorPort);
     }
 
     private static void replace(Path file, String text, String by) throws IOException {
