@@ -167,7 +167,7 @@ final class MembershipCommands {
                     home.toString(),
                     member,
                     missing.stream().map(Path::toString).toList(),
-                    listener ? List.of() : NoiseIdentities.missing(like, home),
+                    listener || argument.witness() ? List.of() : NoiseIdentities.missing(like, home),
                     secondStep(member, "HOME/raftkms.toml"));
             result.print(made, out -> print(made, argument, out));
         }

@@ -179,7 +179,7 @@ final class RelayCommands {
                 names = "--member",
                 required = true,
                 paramLabel = "HOST[:PEER]",
-                description = "A member and its peer port, 26671 unless given. Repeat it for each member.")
+                description = "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
         private List<String> members;
 
         @Option(

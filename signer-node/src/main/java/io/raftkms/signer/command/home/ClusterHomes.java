@@ -84,7 +84,7 @@ public final class ClusterHomes {
         public Optional<RelayPlan> relayPlan() {
             return relay.map(name -> new RelayPlan(
                     name,
-                    members.stream()
+                    members.stream().filter(one -> !one.id().isWitness())
                             .map(one -> new SocketAddressText(one.host(), one.peerPort()))
                             .toList(),
                     validators.stream()

@@ -102,7 +102,7 @@ public final class RelayReports {
      * @param hearsLeader whether it leads, or has heard a leader within the leaderless limit
      * @param mayLead whether nothing keeps it from leading
      * @param membership index of the log entry that {@code voters} comes from; -1 for the tables in raftkms.toml
-     * @param voters peer ports as {@code host:port}
+     * @param voters peer ports of those that can sign, as {@code host:port}: no witnesses
      * @param keys those that the member has on the relay's chains, and may show to a validator node
      */
     public record ToRelay(

@@ -97,7 +97,7 @@ final class RelayCalls {
                 mayLead.getAsBoolean(),
                 group.index(),
                 group.members().stream()
-                        .filter(one -> !one.listener())
+                        .filter(one -> !one.listener() && !one.id().isWitness())
                         .map(one -> HostPort.of(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
