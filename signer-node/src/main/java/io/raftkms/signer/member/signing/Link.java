@@ -39,6 +39,7 @@ import org.slf4j.LoggerFactory;
  * PARKED              first bytes of the node's handshake              HANDSHAKE
  * HANDSHAKE           complete, pinned id matches                      PARKED
  * PARKED              first request                                    ADMITTED
+ * PARKED              first request, while a nearer member waits       DIALING, by RST
  * ADMITTED            no leader for the leaderless limit, idle         WAITING_FOR_LEADER, by RST
  * ADMITTED            ping or unanswered request, no leader            WAITING_FOR_LEADER, by RST
  * any with connection mode leader and this member leads no more        WAITING_FOR_LEADER, by RST
@@ -63,6 +64,9 @@ final class Link implements ConnectionOwner {
      * starts needs it: the port belongs to something else, or to a proxy whose node does not run.
      */
     private static final int TURNED_AWAY = 5;
+
+    /** How long a parked link makes way after it was asked to. An idle node pings about every 3 s. */
+    private static final Duration PASSES_ON_FOR = Duration.ofSeconds(6);
 
     private final LinkSettings settings;
     private final EventLoop loop;
@@ -92,6 +96,8 @@ final class Link implements ConnectionOwner {
     private boolean stopping;
     private int turnedAway;
     private Optional<String> makesWay = Optional.empty();
+    private Optional<String> passesOn = Optional.empty();
+    private long passesOnSinceNanos;
 
     /**
      * @param member what all its links share
@@ -186,6 +192,10 @@ final class Link implements ConnectionOwner {
         report.progressed(next, proved);
         if (stopping) {
             connection.drain();
+        } else if (next == LinkState.ADMITTED
+                && passesOn.isPresent()
+                && loop.ticker().nanoTime() - passesOnSinceNanos < PASSES_ON_FOR.toNanos()) {
+            connection.closeNow(CloseReason.OTHER_IS_NEARER, passesOn.get());
         } else if (settings.mode() == LinkMode.LEADER || !hasKey()) {
             leaveIfUseless(connection);
         }
@@ -230,6 +240,7 @@ final class Link implements ConnectionOwner {
     public void ended(RequestHandler connection, CloseReason ending, String reason) {
         current = null;
         makesWay = Optional.empty();
+        passesOn = Optional.empty();
         lastError = Optional.of(reason);
         publish();
         member.events().forEach(events -> events.ended(settings.id(), ending, reason));
@@ -282,10 +293,14 @@ final class Link implements ConnectionOwner {
 
     /**
      * Lets the node turn to another member after its next precommit, since it then asks for nothing until the next
-     * height. Has no effect if the node does not take its signatures here.
+     * height. A parked link passes the node on at its first request, if that comes soon.
      */
     void yieldToOtherMember(String because) {
-        loop.execute(() -> makesWay = Optional.of(because).filter(why -> state == LinkState.ADMITTED));
+        loop.execute(() -> {
+            makesWay = Optional.of(because).filter(why -> state == LinkState.ADMITTED);
+            passesOn = Optional.of(because).filter(why -> state == LinkState.PARKED);
+            passesOnSinceNanos = loop.ticker().nanoTime();
+        });
     }
 
     /** Ends the link after the outstanding answer, within the drain limit; completes when the link is closed. */

@@ -233,6 +233,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             long limit = member.timings().read().toMillis();
             ctx.pipeline().addFirst(READ_TIMEOUT, new ReadTimeoutHandler(limit, TimeUnit.MILLISECONDS));
             owner.progressed(this, LinkState.ADMITTED, peer);
+            if (ending != CloseReason.PEER_CLOSED) {
+                return; // the link has left the node to another member
+            }
         }
         // The configuration allows raw bytes, and thereby says which layout they have.
         PrivvalRequest request = settings.rawBytes() && message instanceof PrivvalRequest.RawBytes raw

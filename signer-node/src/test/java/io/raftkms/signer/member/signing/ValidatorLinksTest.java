@@ -99,6 +99,25 @@ class ValidatorLinksTest {
         assertThat(node.connection()).isEqualTo(connection);
     }
 
+    @ParameterizedTest
+    @EnumSource(AcceptGeneration.class)
+    void parkedMemberThatMakesWayPassesTheNodeOnWithoutAnAnswer(AcceptGeneration generation) throws Exception {
+        SimulatedValidator node = fixture.node(generation);
+        ValidatorLinks holder = fixture.member(LinkMode.ALL, node);
+        node.start();
+        ValidatorLinks far = fixture.member(LinkMode.ALL, node);
+        await().until(() -> far.status().get(0).state() == LinkState.PARKED);
+        ValidatorLinks near = fixture.member(LinkMode.ALL, node);
+        await().until(() -> near.status().get(0).state() == LinkState.PARKED);
+
+        far.yieldToOtherMember(far.status().get(0).id(), "another member is nearer");
+        holder.close();
+
+        assertSigned(node.signVote(Requests.prevote(1)));
+        assertThat(near.status().get(0).state()).isEqualTo(LinkState.ADMITTED);
+        assertThat(far.status().get(0).requests()).isZero();
+    }
+
     @Test
     void parkedMemberTakesOverWhenTheAdmittedOneEnds() throws Exception {
         SimulatedValidator node = fixture.node(AcceptGeneration.REARMING);
