@@ -73,9 +73,12 @@ final class Homes {
     ChildProcess startRelay(Path directory) throws IOException {
         Path hosts = Files.write(
                 directory.resolve("hosts"),
-                layout.members().stream().map(member -> bridge.address(member) + " " + member).toList());
+                layout.members().stream()
+                        .map(member -> bridge.address(member) + " " + member)
+                        .toList());
         List<String> command = new ArrayList<>(List.of("env", "JAVA_TOOL_OPTIONS=-Djdk.net.hosts.file=" + hosts));
-        command.addAll(Program.of(Program.find().home()).serving("relay", "-c", directory.resolve("homes/relay").toString()));
+        command.addAll(Program.of(Program.find().home())
+                .serving("relay", "-c", directory.resolve("homes/relay").toString()));
         return ChildProcess.start("relay", command, directory.resolve("relay.log"));
     }
 

@@ -1,7 +1,7 @@
 package io.raftkms.chaos.containers;
 
-import io.raftkms.chaos.run.Relays;
 import io.raftkms.chaos.faults.Network.Conditions;
+import io.raftkms.chaos.run.Relays;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

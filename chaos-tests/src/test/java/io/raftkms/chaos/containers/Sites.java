@@ -1,11 +1,11 @@
 package io.raftkms.chaos.containers;
 
-import java.util.Optional;
 import io.raftkms.chaos.faults.Network;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 
 /** The network of a cluster: proxies on its gateway, between members and nodes at several sites, or no proxies. */
@@ -21,9 +21,12 @@ final class Sites {
         }
         Bridge bridge = cluster.bridge();
         // A relay is where its node is.
-        Optional<String> relay = Optional.of(Nodes.HONEST).filter(node -> cluster.layout().relayed());
+        Optional<String> relay =
+                Optional.of(Nodes.HONEST).filter(node -> cluster.layout().relayed());
         Network network = Network.among(
-                accepted -> bridge.memberAt(accepted.getInetAddress().getHostAddress()).or(() -> relay), random);
+                accepted -> bridge.memberAt(accepted.getInetAddress().getHostAddress())
+                        .or(() -> relay),
+                random);
         List<String> members = cluster.names();
         for (String member : members) {
             int raft = cluster.homes().raftPort(member);

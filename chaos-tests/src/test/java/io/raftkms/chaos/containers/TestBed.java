@@ -1,7 +1,6 @@
 package io.raftkms.chaos.containers;
 
 import io.raftkms.chaos.cluster.ChildProcess;
-import java.util.Optional;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.faults.Network;
 import io.raftkms.chaos.judge.Checker;
@@ -12,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -109,7 +109,8 @@ public record Run(
                     distance,
                     rate,
                     rawBytes,
-                    Relays.WANTED, Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again);
+                    Relays.WANTED,
+                    Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again);
         }
 
         public Plan {

@@ -193,7 +193,8 @@ final class LedgerApply {
                             HeightRoundStep.ZERO));
         }
         LedgerState next = state.withVersion(version);
-        if (state.version() < KnownVersions.firstWithUnconfirmedMarks() && version >= KnownVersions.firstWithUnconfirmedMarks()) {
+        if (state.version() < KnownVersions.firstWithUnconfirmedMarks()
+                && version >= KnownVersions.firstWithUnconfirmedMarks()) {
             for (KeyState key : state.keys()) {
                 // What was signed here shows that no other signer had the key: the chain has accepted it since.
                 if (key.unused()) {

@@ -12,7 +12,11 @@ final class FirstMark {
 
     static LedgerState of(KeyState key) {
         return LedgerState.EMPTY
-                .apply(new Entry(KnownVersions.firstWithUnconfirmedMarks() - 1, new Command.Enrol(key.key(), key.enrolment())), 1)
+                .apply(
+                        new Entry(
+                                KnownVersions.firstWithUnconfirmedMarks() - 1,
+                                new Command.Enrol(key.key(), key.enrolment())),
+                        1)
                 .next();
     }
 }

@@ -55,8 +55,8 @@ final class LedgerTable {
         LedgerState state = LedgerState.EMPTY;
         for (int i = 0; i < first.size(); i++) {
             // OutsideMarksTest explores marks in doubt.
-            int version =
-                    Math.max(KnownVersions.firstWithUnconfirmedMarks() - 1, first.get(i).firstVersion());
+            int version = Math.max(
+                    KnownVersions.firstWithUnconfirmedMarks() - 1, first.get(i).firstVersion());
             state = state.apply(new Entry(version, first.get(i)), i + 1).next();
         }
         number(state);

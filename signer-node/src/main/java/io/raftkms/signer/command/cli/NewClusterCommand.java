@@ -327,7 +327,9 @@ abstract class NewClusterCommand extends BaseCommand {
             }
             out.println(role + member.id().name() + " on " + member.host() + ": ports " + member.raftPort()
                     + " and " + member.peerPort() + " open to the other members only"
-                    + (plan.relay().isPresent() && !member.id().isWitness() ? ", and " + member.peerPort() + " to the relay" : ""));
+                    + (plan.relay().isPresent() && !member.id().isWitness()
+                            ? ", and " + member.peerPort() + " to the relay"
+                            : ""));
             out.println("  copy    scp -rp " + home + " "
                     + Text.shellWord(SocketAddressText.bracketed(member.host()) + ":" + target));
             out.println("  verify  there: chmod -R go= " + target + " && openssl x509 -in " + target

@@ -1,6 +1,5 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.command.cli.Program.RaftkmsCommand;
@@ -15,6 +14,7 @@ import io.raftkms.signer.common.config.ConfigurationFile;
 import io.raftkms.signer.common.config.ConfigurationReading;
 import io.raftkms.signer.common.config.RelayConfiguration;
 import io.raftkms.signer.common.config.SocketAddressText;
+import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
@@ -179,7 +179,8 @@ final class RelayCommands {
                 names = "--member",
                 required = true,
                 paramLabel = "HOST[:PEER]",
-                description = "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
+                description =
+                        "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
         private List<String> members;
 
         @Option(

@@ -1,11 +1,11 @@
 package io.raftkms.signer.command.cli;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.regex.Pattern;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A table for people. */

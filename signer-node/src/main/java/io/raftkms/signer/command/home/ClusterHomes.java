@@ -8,8 +8,8 @@ import io.raftkms.protocol.files.KeyFiles.SoftsignKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.command.home.NewConfiguration.Derived;
 import io.raftkms.signer.command.home.NewFiles.StagedDirectory;
-import io.raftkms.signer.command.home.RelayHome.RelayPlan;
 import io.raftkms.signer.command.home.NoiseIdentities.SharedKeys;
+import io.raftkms.signer.command.home.RelayHome.RelayPlan;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.origin.HomeOrigin;
@@ -84,7 +84,8 @@ public final class ClusterHomes {
         public Optional<RelayPlan> relayPlan() {
             return relay.map(name -> new RelayPlan(
                     name,
-                    members.stream().filter(one -> !one.id().isWitness())
+                    members.stream()
+                            .filter(one -> !one.id().isWitness())
                             .map(one -> new SocketAddressText(one.host(), one.peerPort()))
                             .toList(),
                     validators.stream()

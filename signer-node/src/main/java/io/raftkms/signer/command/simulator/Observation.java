@@ -1,13 +1,12 @@
 package io.raftkms.signer.command.simulator;
 
-import io.raftkms.signer.common.Json;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.common.Json;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -103,7 +102,7 @@ public record Observation(
      * whether it verifies or not.
      */
     public static final class ObservationFile implements Observer, AutoCloseable {
-                private final FileChannel channel;
+        private final FileChannel channel;
 
         public ObservationFile(Path file) throws IOException {
             channel = FileChannel.open(
@@ -156,7 +155,7 @@ public record Observation(
      */
     public record ObservationCheck(int signatures, List<String> violations) {
         public static ObservationCheck of(Path file) throws IOException {
-                        Map<String, String> signed = new LinkedHashMap<>();
+            Map<String, String> signed = new LinkedHashMap<>();
             List<String> violations = new ArrayList<>();
             int signatures = 0;
             for (String line : Files.readAllLines(file)) {

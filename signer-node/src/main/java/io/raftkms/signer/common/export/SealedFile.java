@@ -1,10 +1,10 @@
 package io.raftkms.signer.common.export;
 
-import io.raftkms.protocol.files.FileFormatException;
-import io.raftkms.protocol.files.StateFile;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage;

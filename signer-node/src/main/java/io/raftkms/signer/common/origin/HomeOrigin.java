@@ -119,7 +119,8 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
                     FORMAT,
                     "raftkms writes here how high each key may have signed, in case that data/ is lost. Never edit or"
                             + " remove it.",
-                    keys, original);
+                    keys,
+                    original);
         }
 
         /**

@@ -99,7 +99,8 @@ public final class GroupCommands implements RouteGroup {
     private static GroupReport alreadyWithout(String name, GroupConfiguration group) {
         if (!group.settled()) {
             throw new CommandException(
-                    MessageCode.GROUP_CONFLICT, name + " is not in the newest membership, but that membership is not committed yet");
+                    MessageCode.GROUP_CONFLICT,
+                    name + " is not in the newest membership, but that membership is not committed yet");
         }
         return GroupReport.of(group, 0, true);
     }

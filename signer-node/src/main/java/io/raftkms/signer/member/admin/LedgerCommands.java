@@ -1,6 +1,5 @@
 package io.raftkms.signer.member.admin;
 
-import io.raftkms.signer.common.export.SealedFile;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -18,6 +17,7 @@ import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.files.StateFile.ImportedState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.common.export.SealedFile;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.origin.FirstMarks;

@@ -44,8 +44,7 @@ public record NotReady(String cause, String next) {
 
     /** @param missing the members whose hello is still missing, with reasons */
     static NotReady hello(String missing) {
-        return new NotReady(
-                "waiting for hello from " + missing, START);
+        return new NotReady("waiting for hello from " + missing, START);
     }
 
     /** @param joiner this member, which no membership in its log names */
@@ -112,9 +111,7 @@ public record NotReady(String cause, String next) {
         String names = group.members().stream()
                 .map(member -> member.id().name() + " (" + member.address() + ")")
                 .collect(Collectors.joining(", "));
-        return new NotReady(
-                NO_LEADER + ": a majority of " + names + " must run and reach each other",
-                START);
+        return new NotReady(NO_LEADER + ": a majority of " + names + " must run and reach each other", START);
     }
 
     /**

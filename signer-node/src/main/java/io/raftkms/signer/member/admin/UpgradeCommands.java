@@ -252,8 +252,9 @@ public final class UpgradeCommands implements RouteGroup {
                 && !ledger.keys().isEmpty()
                 && ledger.version() < KnownVersions.firstWithUnconfirmedMarks();
         return lacks
-                ? Optional.of("an imported or raised mark is believed without the chain's confirmation until the upgrade"
-                        + " is final: raftkms cluster finalize-upgrade -c FILE, once all members run this release")
+                ? Optional.of(
+                        "an imported or raised mark is believed without the chain's confirmation until the upgrade"
+                                + " is final: raftkms cluster finalize-upgrade -c FILE, once all members run this release")
                 : Optional.empty();
     }
 }

@@ -1,8 +1,8 @@
 package io.raftkms.signer.member.audit;
 
-import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
+import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;

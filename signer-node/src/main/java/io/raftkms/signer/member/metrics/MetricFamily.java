@@ -128,7 +128,8 @@ public enum MetricFamily {
     AUDIT_SEQ(Type.GAUGE, "raftkms_audit_seq", "Number of the last durable line of the audit"),
     AUDIT_WAITING(Type.GAUGE, "raftkms_audit_waiting", "Events that wait to be written to the audit"),
     AUDIT_LOST(Type.COUNTER, "raftkms_audit_lost_total", "Events that are missing from the audit"),
-    AUDIT_FAILURES(Type.COUNTER, "raftkms_audit_failures_total", "Failed writes of the audit, and internal errors in it"),
+    AUDIT_FAILURES(
+            Type.COUNTER, "raftkms_audit_failures_total", "Failed writes of the audit, and internal errors in it"),
     CONFLICTS(Type.COUNTER, "raftkms_conflicts_total", "Conflicting requests in the audit"),
     BUILD_INFO(
             Type.GAUGE,

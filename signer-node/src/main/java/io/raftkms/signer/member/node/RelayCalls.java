@@ -1,6 +1,5 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -9,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.Relay;

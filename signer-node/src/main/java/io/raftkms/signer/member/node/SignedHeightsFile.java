@@ -1,23 +1,23 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.memory.DataDirectory;
-import java.nio.file.Files;
-import io.raftkms.consensus.rule.KnownVersions;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.origin.HomeOrigin.SignedHeights;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,7 +51,8 @@ final class SignedHeightsFile {
     private static Optional<String> originalOf(Path home) {
         try {
             Path identity = new DataDirectory(home.resolve("data")).identity();
-            return Optional.of(Files.getAttribute(identity, "unix:ino") + " " + Files.getLastModifiedTime(identity).to(TimeUnit.MICROSECONDS));
+            return Optional.of(Files.getAttribute(identity, "unix:ino") + " "
+                    + Files.getLastModifiedTime(identity).to(TimeUnit.MICROSECONDS));
         } catch (IOException e) {
             return Optional.empty();
         }
@@ -80,7 +81,8 @@ final class SignedHeightsFile {
      */
     boolean isAheadOfLedger(KeyId key) {
         Optional<KeyState> state = member.ledger().key(key);
-        return beyond(state).isPresent() || state.filter(this::isBelievedFromACopy).isPresent();
+        return beyond(state).isPresent()
+                || state.filter(this::isBelievedFromACopy).isPresent();
     }
 
     private OptionalLong beyond(Optional<KeyState> state) {

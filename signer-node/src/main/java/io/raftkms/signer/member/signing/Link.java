@@ -1,6 +1,5 @@
 package io.raftkms.signer.member.signing;
 
-import java.io.FileNotFoundException;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
@@ -16,6 +15,7 @@ import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import io.raftkms.signer.member.signing.RequestHandler.ConnectionOwner;
 import io.raftkms.signer.member.signing.ValidatorLinks.LeaderWatch;
 import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
+import java.io.FileNotFoundException;
 import java.net.UnknownHostException;
 import java.time.Clock;
 import java.time.Duration;

@@ -44,7 +44,9 @@ public record LinkSettings(
             throws KeyFaultException {
         Optional<IdentityKey> identity = Optional.empty();
         if (validator.address() instanceof ValidatorAddress.Tcp) {
-            try (SecretSeed seed = validator.address().isNoise() ? identities.readShared(validator.secretKey()) : identities.read(validator.secretKey())) {
+            try (SecretSeed seed = validator.address().isNoise()
+                    ? identities.readShared(validator.secretKey())
+                    : identities.read(validator.secretKey())) {
                 identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
             }
         }

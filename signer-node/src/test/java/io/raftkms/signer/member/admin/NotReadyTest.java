@@ -46,9 +46,8 @@ class NotReadyTest {
     @Test
     void helloIsWaitedFor() {
         assertThat(NotReady.hello("c (no answer)").line())
-                .isEqualTo(
-                        "NOT READY: waiting for hello from c (no answer): start the members that do"
-                                + " not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
+                .isEqualTo("NOT READY: waiting for hello from c (no answer): start the members that do"
+                        + " not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
     }
 
     /** A member that joins lists itself in its configuration; only its log says whether it was added. */
@@ -72,8 +71,9 @@ class NotReadyTest {
 
     @Test
     void noLeader() {
-        assertLine("NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must run and reach each"
-                + " other: start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
+        assertLine(
+                "NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must run and reach each"
+                        + " other: start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
     }
 
     @Test

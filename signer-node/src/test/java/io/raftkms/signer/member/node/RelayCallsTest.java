@@ -1,25 +1,26 @@
 package io.raftkms.signer.member.node;
 
-import java.time.Clock;
-import java.util.Collections;
-import java.time.Duration;
-import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.member.admin.RelayReports.FromRelay;
-import java.util.HashSet;
-import java.time.Instant;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.member.admin.AdminApi.AdminJson;
+import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.admin.RelayReports.Relay;
+import io.raftkms.signer.member.admin.RelayReports.ToRelay;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import io.raftkms.signer.RecordedKey;
-import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
-import io.raftkms.consensus.tls.RelayIdentity;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import io.raftkms.signer.member.admin.RelayReports.ToRelay;
-import java.time.ZoneOffset;
-import static org.assertj.core.api.Assertions.assertThat;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
-import io.raftkms.signer.member.admin.RelayReports.Relay;
 
 /** What a member tells relays, and what it remembers of them. */
 class RelayCallsTest {
@@ -42,7 +43,8 @@ class RelayCallsTest {
 
         assertThat(said.voters()).containsExactly("a:26671", "b:26671", "c:26671");
         assertThat(said.keys())
-                .containsExactly(new ToRelay.Key("chain-1", ALLOWED.publicKey().hex(), false, "key of chain chain-1 is not enrolled"));
+                .containsExactly(new ToRelay.Key(
+                        "chain-1", ALLOWED.publicKey().hex(), false, "key of chain chain-1 is not enrolled"));
     }
 
     @Test
@@ -69,6 +71,7 @@ class RelayCallsTest {
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {
         RelayIdentity identity = new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)));
-        return calls.answer(new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
+        return calls.answer(
+                new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
     }
 }

@@ -1,15 +1,13 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.rule.Doubt;
-import io.raftkms.consensus.rule.KnownVersions;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.StandardCopyOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
@@ -17,6 +15,8 @@ import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.signer.common.origin.HomeOrigin.SignedHeights;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -62,7 +62,8 @@ class SignedHeightsFileTest {
 
     @Test
     void markOfARestoredHomeIsInDoubtButNotThatOfARestartedOne() throws Exception {
-        Path identity = Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
+        Path identity =
+                Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
         FakeMember member = signedUpTo(1000);
         member.lead(1);
         member.commitAtOnce();
@@ -79,7 +80,8 @@ class SignedHeightsFileTest {
         assertThat(restored.isAheadOfLedger(KEY)).isTrue();
         restored.check();
 
-        assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust()).isEqualTo(Doubt.Trust.NONE);
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())
+                .isEqualTo(Doubt.Trust.NONE);
         assertThat(restored.isAheadOfLedger(KEY)).isFalse();
     }
 

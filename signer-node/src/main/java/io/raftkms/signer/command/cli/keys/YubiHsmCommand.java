@@ -1,10 +1,10 @@
 package io.raftkms.signer.command.cli.keys;
 
-import io.raftkms.signer.command.cli.BaseCommand;
-import io.raftkms.signer.command.cli.CommandGroup;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.SignatureVerifier.Ed25519Verifier;
 import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.signer.command.cli.BaseCommand;
+import io.raftkms.signer.command.cli.CommandGroup;
 import io.raftkms.signer.command.cli.ConfigurationOption;
 import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.ResultOption;
@@ -26,15 +26,11 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** {@code yubihsm}, the parent of its subcommands, which have the names that they have in tmkms. */

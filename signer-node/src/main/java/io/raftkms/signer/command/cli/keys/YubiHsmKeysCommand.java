@@ -1,7 +1,5 @@
 package io.raftkms.signer.command.cli.keys;
 
-import io.raftkms.signer.command.cli.BaseCommand;
-import io.raftkms.signer.command.cli.CommandGroup;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -9,6 +7,8 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.ConsensusAddress.PublicKeyText;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.command.cli.BaseCommand;
+import io.raftkms.signer.command.cli.CommandGroup;
 import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.ResultOption;
 import io.raftkms.signer.command.cli.keys.YubiHsmCommand.DeviceOptions;
@@ -29,7 +29,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -275,7 +274,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
         public Integer call() throws KeyFaultException {
             boolean backup = isBackup();
             if (backup == (key != null)) {
-                throw usage(key == null
+                throw usage(
+                        key == null
                                 ? "--id is missing: the id of the new key"
                                 : "a backup has its own id: leave out --id");
             }

@@ -1,9 +1,9 @@
 package io.raftkms.signer.command.cli.keys;
 
-import io.raftkms.signer.command.cli.BaseCommand;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.signer.command.cli.BaseCommand;
 import io.raftkms.signer.command.cli.ConfigurationOption;
 import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.keys.YubiHsmCommand.DeviceOptions;
@@ -23,13 +23,9 @@ import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
 
 /** {@code yubihsm setup}. */
 @Command(
@@ -86,11 +82,12 @@ final class YubiHsmSetupCommand extends BaseCommand {
         YubiHsmAccess settings = DeviceOptions.configured(environment, configuration);
         if (adminKey == settings.authKey() || adminKey == YubiHsm.FACTORY_KEY) {
             throw usage("--admin-key " + adminKey
-                            + " is taken, by the factory's key or by key of auth in the configuration");
+                    + " is taken, by the factory's key or by key of auth in the configuration");
         }
         Path signer = settings.password()
                 .file()
-                .orElseThrow(() -> usage("name a password_file instead of a password in auth of [[providers.yubihsm]]: the new"
+                .orElseThrow(() ->
+                        usage("name a password_file instead of a password in auth of [[providers.yubihsm]]: the new"
                                 + " password of the member will be written there"));
         Path out = environment.directory().resolve(directory).normalize();
         Places places = new Places(out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));

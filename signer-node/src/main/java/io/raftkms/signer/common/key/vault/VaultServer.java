@@ -310,7 +310,8 @@ final class VaultServer {
     }
 
     private KeyUnusableException forbidden(String what) {
-        return new KeyUnusableException("the token in " + settings.tokenFile() + " may not " + what + " the key " + settings.key() + " on " + this + ". Its policy needs " + policies());
+        return new KeyUnusableException("the token in " + settings.tokenFile() + " may not " + what + " the key "
+                + settings.key() + " on " + this + ". Its policy needs " + policies());
     }
 
     private String policies() {

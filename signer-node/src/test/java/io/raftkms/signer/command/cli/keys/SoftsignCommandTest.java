@@ -1,6 +1,5 @@
 package io.raftkms.signer.command.cli.keys;
 
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,12 +21,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -293,7 +292,8 @@ class SoftsignCommandTest {
 
     private static int encrypt(List<String> answers, String in, Path out) {
         Iterator<String> typed = answers.iterator();
-        EncryptCommand command = new EncryptCommand(Environment.ofProcess(),
+        EncryptCommand command = new EncryptCommand(
+                Environment.ofProcess(),
                 new SecretFile(ProcessGroups.ofThisProcess()),
                 question -> Passphrase.ofTyped(typed.next().toCharArray()));
         return new CommandLine(command)
@@ -388,7 +388,8 @@ class SoftsignCommandTest {
                     fault[0] = ((KeyFaultException) e).fault();
                     return 12;
                 });
-        int exitCode = commands.execute(Stream.concat(Stream.of("softsign"), Stream.of(arguments)).toArray(String[]::new));
+        int exitCode = commands.execute(
+                Stream.concat(Stream.of("softsign"), Stream.of(arguments)).toArray(String[]::new));
         return new Result(exitCode, out.toString(), err.toString(), Optional.ofNullable(fault[0]));
     }
 }
