@@ -1,5 +1,6 @@
 package io.raftkms.signer.relay;
 
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.cluster.RelayChannel;
@@ -130,7 +131,8 @@ public final class RelayProcess implements AutoCloseable {
                         HostNames.ofTheSystem()::addresses,
                         chain -> true,
                         chain -> false),
-                random);
+                random,
+                new Silence());
         links.start();
         members.start(
                 () -> new FromRelay(version, MemberFacts.Link.of(links.status(), clock.instant()), members.warnings()),
