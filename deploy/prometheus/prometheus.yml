@@ -16,7 +16,7 @@ scrape_configs:
   # Relays, if you have any. The name of their job begins with relay; `http` under [relay] in relay.toml lets Prometheus in.
   # - job_name: relay
   #   static_configs:
-  #     - targets: ["validator-node:26681"]
+  #     - targets: ["validator-node:26679"]
 
 # alerting:
 #   alertmanagers:

@@ -592,7 +592,7 @@ tests:
   - name: "RaftkmsRelayDown"
     interval: 15s
     input_series:
-      - series: 'up{job="relay",instance="node:26681"}'
+      - series: 'up{job="relay",instance="node:26679"}'
         values: '0+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayDown
@@ -601,14 +601,14 @@ tests:
           - exp_labels:
               severity: critical
               job: relay
-              instance: node:26681
+              instance: node:26679
             exp_annotations:
-              summary: "Relay node:26681 does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
+              summary: "Relay node:26679 does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
 
   - name: "not RaftkmsRelayDown"
     interval: 15s
     input_series:
-      - series: 'up{job="relay",instance="node:26681"}'
+      - series: 'up{job="relay",instance="node:26679"}'
         values: '1 0 1+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayDown
@@ -618,7 +618,7 @@ tests:
   - name: "RaftkmsRelayNotReady"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_ready{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
         values: '0+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayNotReady
@@ -627,14 +627,14 @@ tests:
           - exp_labels:
               severity: critical
               job: relay
-              instance: node:26681
+              instance: node:26679
             exp_annotations:
-              summary: "Relay node:26681 gets no signatures. Its /readyz says why."
+              summary: "Relay node:26679 gets no signatures. Its /readyz says why."
 
   - name: "not RaftkmsRelayNotReady"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_ready{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
         values: '1 0 1+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayNotReady
@@ -644,9 +644,9 @@ tests:
   - name: "RaftkmsRelayLinkDown"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26679"}'
         values: '0+0x10'
-      - series: 'raftkms_relay_links{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_links{job="relay",instance="node:26679"}'
         values: '1+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayLinkDown
@@ -655,16 +655,16 @@ tests:
           - exp_labels:
               severity: warning
               job: relay
-              instance: node:26681
+              instance: node:26679
             exp_annotations:
-              summary: "A validator node does not ask relay node:26681. `raftkms cluster status -c FILE` on a member shows the link and its error."
+              summary: "A validator node does not ask relay node:26679. `raftkms cluster status -c FILE` on a member shows the link and its error."
 
   - name: "not RaftkmsRelayLinkDown"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26679"}'
         values: '1+0x10'
-      - series: 'raftkms_relay_links{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_links{job="relay",instance="node:26679"}'
         values: '1+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayLinkDown
@@ -674,7 +674,7 @@ tests:
   - name: "RaftkmsRelayCertificateExpires"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26679"}'
         values: '86400+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayCertificateExpires
@@ -683,14 +683,14 @@ tests:
           - exp_labels:
               severity: warning
               job: relay
-              instance: node:26681
+              instance: node:26679
             exp_annotations:
-              summary: "The certificate of relay node:26681 expires within 14 days. Run `raftkms cluster relay renew`."
+              summary: "The certificate of relay node:26679 expires within 14 days. Run `raftkms cluster relay renew`."
 
   - name: "not RaftkmsRelayCertificateExpires"
     interval: 15s
     input_series:
-      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26681"}'
+      - series: 'raftkms_relay_certificate_seconds_left{job="relay",instance="node:26679"}'
         values: '2000000+0x10'
     alert_rule_test:
       - alertname: RaftkmsRelayCertificateExpires

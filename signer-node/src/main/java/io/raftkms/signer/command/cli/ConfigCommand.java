@@ -121,7 +121,8 @@ final class ConfigCommand extends CommandGroup {
         private static String summary(Configuration configuration) {
             String cluster = configuration
                     .cluster()
-                    .map(settings -> "member " + settings.self().id().name() + " of cluster " + settings.id() + ", "
+                    .map(settings -> (configuration.isWitness() ? "witness " : "member ")
+                            + settings.self().id().name() + " of cluster " + settings.id() + ", "
                             + Text.counted(settings.members().size(), "member"))
                     .orElse("a cluster of one");
             return cluster + "; " + Text.counted(configuration.chains().size(), "chain") + ", "

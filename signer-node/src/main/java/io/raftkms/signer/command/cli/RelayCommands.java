@@ -63,7 +63,7 @@ final class RelayCommands {
                 "30-39:stopped by itself; restart it"
             })
     static final class RelayCommand extends BaseCommand {
-        private static final Logger LOG = LoggerFactory.getLogger(RelayCommand.class);
+        private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
 
         @ParentCommand
         private RaftkmsCommand root;

@@ -33,7 +33,8 @@ public record RelayConfiguration(
     public static final String CERTIFICATE = "tls/relay.pem";
     public static final String CERTIFICATE_KEY = "tls/relay.key";
 
-    private static final SocketAddressText DEFAULT_HTTP = new SocketAddressText("127.0.0.1", 26681);
+    /** Members that share a host have the ports from 26680 on. */
+    private static final SocketAddressText DEFAULT_HTTP = new SocketAddressText("127.0.0.1", 26679);
 
     static final Key<List<SocketAddressText>> MEMBERS = Key.required(
             "members",

@@ -453,7 +453,7 @@ final class Link implements ConnectionOwner {
                 case ADMITTED -> {
                     lastComplaint = "";
                     justAdmitted = true;
-                    LOG.info("[{}] the validator node now uses this member as its signer", settings.id());
+                    LOG.info("[{}] the validator node now uses this process as its signer", settings.id());
                 }
                 case PARKED -> LOG.debug("[{}] parked, node id {}", settings.id(), peer);
                 default -> {}
