@@ -222,7 +222,7 @@ class RawBytesSigningTest {
     @Test
     void everyDecisionOfTheLeaderIsWitnessed() {
         List<Optional<String>> decisions = new ArrayList<>();
-        DecisionListener witness = new DecisionListener() {
+        DecisionListener observer = new DecisionListener() {
             @Override
             public void answered(
                     KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger) {}
@@ -234,7 +234,7 @@ class RawBytesSigningTest {
             }
         };
         member.cluster.commitAtOnce();
-        LeaderSigning signing = leading(member.release, witness);
+        LeaderSigning signing = leading(member.release, observer);
         LeaderRequest request = LeaderRequest.of(member.key.publicKey(), "node", 1, compactBlock());
 
         signing.sign(FakeMember.SELF, request, SigningMember.HOLD).join();
@@ -246,12 +246,12 @@ class RawBytesSigningTest {
         assertThat(decisions.get(1)).isPresent();
     }
 
-    private LeaderSigning leading(Release release, DecisionListener witness) {
+    private LeaderSigning leading(Release release, DecisionListener observer) {
         return new LeaderSigning(
                 member.cluster,
                 release,
                 member.nanos::get,
-                witness,
+                observer,
                 PhaseTimes.NONE,
                 new RequestOrigins(member.nanos::get),
                 chain -> true,
