@@ -2,6 +2,9 @@ package io.raftkms.consensus.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import java.nio.file.Files;
@@ -11,6 +14,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class MembersFileTest {
     private static final String CLUSTER = "cluster-1";
@@ -46,6 +50,25 @@ class MembersFileTest {
         assertThat(read(B, A, B)).isEmpty();
         assertThat(MembersFile.read(directory, "cluster-2", A.id(), List.of(A, B)))
                 .isEmpty();
+    }
+
+    @Test
+    void saysWhoseFileItIgnores() {
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        Logger logger = (Logger) LoggerFactory.getLogger(MembersFile.class);
+        lines.start();
+        logger.addAppender(lines);
+        try {
+            read(B, A, B);
+        } finally {
+            logger.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .endsWith("is of member " + A.id() + " of cluster " + CLUSTER);
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.raftkms.signer.relay;
 
-import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.RelayChannel;
 import io.raftkms.consensus.names.HostNames;
 import io.raftkms.consensus.names.HostPort;

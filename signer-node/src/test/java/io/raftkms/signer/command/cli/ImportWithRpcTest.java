@@ -2,8 +2,11 @@ package io.raftkms.signer.command.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.rpc.FakeNode;
@@ -11,10 +14,12 @@ import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.signing.Requests;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,9 +66,31 @@ class ImportWithRpcTest {
         assertThat(run.exitCode()).as(run.err()).isZero();
     }
 
+    @Test
+    void ageIsThatOfTheLastSignatureAndNotOfTheFile() throws IOException {
+        ByteString bytes = new CanonicalVote(
+                        Step.PRECOMMIT.messageType(),
+                        90,
+                        0,
+                        Requests.BLOCK,
+                        CommandRun.NOW.minus(Duration.ofDays(9)),
+                        "chain-1")
+                .signBytes();
+        StateFile.PrivValidatorStateFile state = new StateFile.PrivValidatorStateFile(
+                new HeightRoundStep(90, 0, Step.PRECOMMIT),
+                Optional.of(new StateFile.PrivValidatorStateFile.Signed(
+                        bytes, key.sign(bytes, Duration.ZERO).join())));
+
+        assertThat(imports(90, state.encode()).out()).contains("last signature 9 days ago");
+    }
+
     private CommandRun imports(long height) throws IOException {
+        return imports(height, "{}".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private CommandRun imports(long height, byte[] content) throws IOException {
         Home home = new Home(directory.resolve("cluster/a"));
-        Path file = Files.writeString(directory.resolve("state.json"), "{}");
+        Path file = Files.write(directory.resolve("state.json"), content);
         EnrolmentReport plan = new EnrolmentReport(
                 "chain-1",
                 key.publicKey().hex(),
