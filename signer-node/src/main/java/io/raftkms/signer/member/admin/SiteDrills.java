@@ -264,9 +264,9 @@ public final class SiteDrills implements PeerQuery {
 
     /** Carries a step out; returns why not. */
     private synchronized Optional<String> take(MemberId caller, Step step) {
-        Optional<String> objection = objection(caller, step);
-        if (objection.isPresent()) {
-            return objection;
+        Optional<String> refusal = whyNot(caller, step);
+        if (refusal.isPresent()) {
+            return refusal;
         }
         long now = nanoTime.getAsLong();
         boolean bound = agreed != null && agreedUntil - now > 0;
@@ -296,7 +296,7 @@ public final class SiteDrills implements PeerQuery {
         return Optional.empty();
     }
 
-    private Optional<String> objection(MemberId caller, Step step) {
+    private Optional<String> whyNot(MemberId caller, Step step) {
         GroupConfiguration group = member.group();
         if (caller.isWitness() || !group.voters().contains(caller)) {
             return Optional.of("only a voter with keys may begin a drill, and " + caller.name() + " is none");
