@@ -1,4 +1,4 @@
-// Sites is what chaos-tests/distances runs beside validator nodes: a network with distances, and an application that takes its time.
+// Sites is what chaos-tests/distances and chaos-tests/outages run beside validator nodes: a network with distances, and an application that takes its time.
 package main
 
 import (
@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"log"
 	"os"
+	"os/signal"
 	"strconv"
+	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/cometbft/cometbft/abci/example/kvstore"
@@ -16,12 +19,12 @@ import (
 )
 
 func main() {
-	if len(os.Args) == 4 && os.Args[1] == "network" {
-		network(milliseconds(os.Args[2]), milliseconds(os.Args[3]))
+	if len(os.Args) == 3 && os.Args[1] == "network" {
+		network(os.Args[2])
 	} else if len(os.Args) == 4 && os.Args[1] == "application" {
 		application(os.Args[2], milliseconds(os.Args[3]))
 	} else {
-		log.Fatal("usage: sites network MEMBERS_MS OTHERS_MS | sites application ADDRESS MS")
+		log.Fatal("usage: sites network TABLE | sites application ADDRESS MS")
 	}
 	select {}
 }
@@ -38,20 +41,41 @@ func check(err error) {
 	}
 }
 
-const (
-	hosts   = 6
-	members = 3 // the first hosts
-)
-
 type packet struct {
 	due  time.Time
 	data []byte
 }
 
-// Makes the devices host1 to host6 and carries IPv4 packets between them, by the last byte of their destination. Each takes half of the round
-// trip: one time between the members' hosts, another one between all others.
-func network(amongMembers, others time.Duration) {
-	var devices [hosts]int
+// What a table has for a way on which nothing arrives.
+const cut = -1
+
+// Reads a line for each sender, with the round trip in milliseconds to each receiver, or x.
+func readTable(file string) *[][]time.Duration {
+	text, err := os.ReadFile(file)
+	check(err)
+	var table [][]time.Duration
+	for _, line := range strings.Split(strings.TrimSpace(string(text)), "\n") {
+		var row []time.Duration
+		for _, word := range strings.Fields(line) {
+			if word == "x" {
+				row = append(row, cut)
+			} else {
+				row = append(row, milliseconds(word))
+			}
+		}
+		table = append(table, row)
+	}
+	return &table
+}
+
+// Makes a device for each line of the table, from host1 on, and carries IPv4 packets between them, by the last byte of their destination. Each
+// takes half of the round trip. Reads the table again after SIGHUP.
+func network(file string) {
+	var table atomic.Pointer[[][]time.Duration]
+	table.Store(readTable(file))
+	changed := make(chan os.Signal, 1)
+	signal.Notify(changed, unix.SIGHUP)
+	devices := make([]int, len(*table.Load()))
 	for i := range devices {
 		device, err := unix.Open("/dev/net/tun", unix.O_RDWR, 0)
 		check(err)
@@ -62,7 +86,7 @@ func network(amongMembers, others time.Duration) {
 		devices[i] = device
 	}
 	for from := range devices {
-		var ways [hosts]chan packet
+		ways := make([]chan packet, len(devices))
 		for to := range devices {
 			ways[to] = make(chan packet, 10_000)
 			go deliver(ways[to], devices[to])
@@ -71,17 +95,18 @@ func network(amongMembers, others time.Duration) {
 			buffer := make([]byte, 65_536)
 			for {
 				size, err := unix.Read(devices[from], buffer)
-				if err != nil || size < 20 || buffer[0]>>4 != 4 || buffer[19] < 1 || buffer[19] > hosts {
+				if err != nil || size < 20 || buffer[0]>>4 != 4 || buffer[19] < 1 || int(buffer[19]) > len(devices) {
 					continue
 				}
 				to := int(buffer[19]) - 1
-				distance := others
-				if from < members && to < members {
-					distance = amongMembers
+				if distance := (*table.Load())[from][to]; distance != cut {
+					ways[to] <- packet{time.Now().Add(distance / 2), append([]byte(nil), buffer[:size]...)}
 				}
-				ways[to] <- packet{time.Now().Add(distance / 2), append([]byte(nil), buffer[:size]...)}
 			}
 		}()
+	}
+	for range changed {
+		table.Store(readTable(file))
 	}
 }
 
