@@ -53,6 +53,10 @@ class OddInputTest {
             "cluster init --chain-id chain-1 --member a=127.0.0.1 --validator tcp://127.0.0.1:1 --out NEW",
             "cluster recover --from HOME/data --margin 9 --chain-id chain-1 --member a=127.0.0.1 --validator tcp://127.0.0.1:1"
                     + " --out NEW",
+            "cluster relay add node --ca CLUSTER/ca --member 127.0.0.1 --chain-id chain-1 --validator tcp://127.0.0.1:1"
+                    + " --out NEW",
+            "cluster relay renew node --ca CLUSTER/ca --chain-id chain-1 --out NEW",
+            "cluster relay revoke node -c HOME/raftkms.toml",
             "cluster remove c -c HOME/raftkms.toml",
             "cluster replace c d=127.0.0.1:11930 --ca CLUSTER/ca --out NEW -c HOME/raftkms.toml",
             "cluster run HOME",
@@ -65,9 +69,11 @@ class OddInputTest {
             "demo --heights 1",
             "doctor -c HOME/raftkms.toml",
             "drill failover -c HOME/raftkms.toml --yes",
+            "drill site fra --for 5 -c HOME/raftkms.toml --yes",
             "init NEW",
             "ledger init --height 5 -c HOME/raftkms.toml",
             "log inspect HOME/data",
+            "relay -c NEW",
             "reload -c HOME/raftkms.toml",
             "softsign decrypt CLUSTER/key NEW --passphrase-file CLUSTER/key",
             "softsign encrypt CLUSTER/key NEW --passphrase-file CLUSTER/key",
