@@ -66,7 +66,11 @@ class WitnessLifecycle {
                     String left = ThreeSites.otherWithKey(cluster, lost).name();
                     assertThat(witness.command("cluster", "status"))
                             .contains("WARNING: only member " + left + " is left with the key of chain witness-1");
-                    assertThat(cluster.member(left).metrics()).containsPattern("(?m)^raftkms_failures_tolerated 0");
+                    // The leader counts a member until it has not heard it for a while.
+                    Awaitility.await()
+                            .atMost(LIMIT)
+                            .untilAsserted(() -> assertThat(cluster.member(left).metrics())
+                                    .containsPattern("(?m)^raftkms_failures_tolerated 0"));
                 }
                 cluster.stand();
             }
