@@ -51,7 +51,6 @@ class SiteDrillLifecycle {
             load.awaitMore(RATE);
             load.stop();
             assertThat(validator.judge(load.observations()).violations()).isEmpty();
-            System.out.println(drill.output());
         }
         cluster.awaitEqualLedgers(LIMIT);
     }
