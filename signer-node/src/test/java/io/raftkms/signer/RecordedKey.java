@@ -17,6 +17,9 @@ public final class RecordedKey implements ConsensusKey {
     /** Everything that the key was asked to sign, in order. */
     public final List<ByteString> asked = new CopyOnWriteArrayList<>();
 
+    /** What the key says of itself. */
+    public volatile KeyTraits traits = KeyTraits.IN_MEMORY;
+
     private final byte[] seed = new byte[Ed25519.SECRET_KEY_SIZE];
     private volatile Optional<Exception> fault = Optional.empty();
     private volatile boolean wrong;
@@ -50,7 +53,7 @@ public final class RecordedKey implements ConsensusKey {
 
     @Override
     public KeyTraits traits() {
-        return KeyTraits.IN_MEMORY;
+        return traits;
     }
 
     @Override

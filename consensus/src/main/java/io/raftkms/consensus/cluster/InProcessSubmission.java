@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -138,16 +139,14 @@ final class InProcessSubmission {
         if (!stateMachine.hasReplayed()) {
             return CompletableFuture.completedFuture(Optional.of(BEHIND.reason()));
         }
-        CompletableFuture<Optional<String>> result = new CompletableFuture<>();
-        ask(Message.EMPTY, RaftClientRequest.readRequestType())
+        CompletableFuture<Optional<String>> doubt = ask(Message.EMPTY, RaftClientRequest.readRequestType())
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .whenComplete((done, failure) -> {
-                    Throwable why = failure == null ? done.getException() : failure;
-                    boolean current = failure == null && done.isSuccess();
-                    complete(() -> result.complete(
-                            current ? Optional.empty() : Optional.of("the ledger here may be old: " + why)));
-                });
-        return result;
+                .handle((done, failure) -> failure == null && done.isSuccess()
+                        ? Optional.empty()
+                        : Optional.of(
+                                "the ledger here may be old: " + (failure == null ? done.getException() : failure)));
+        // With a lease, Ratis answers at once. A later answer comes on a thread that may hold its locks.
+        return doubt.isDone() ? doubt : doubt.thenApplyAsync(Function.identity(), this::complete);
     }
 
     private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {

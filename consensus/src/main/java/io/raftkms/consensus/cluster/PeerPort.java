@@ -78,7 +78,7 @@ public final class PeerPort implements AutoCloseable {
                     .maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
                     .permitKeepAliveTime(KEEP_ALIVE_TOLERATED_SECONDS, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)
-                    // gRPC would switch threads three times for a call. Now only the handler is passed on.
+                    // gRPC would switch threads three times for a call. Only the handler needs another thread.
                     .directExecutor()
                     .intercept(new CallerInterceptor(roster, tls::isRevoked))
                     .addService(service(handler, roster, hello, executor))

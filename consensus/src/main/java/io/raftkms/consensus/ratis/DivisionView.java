@@ -38,6 +38,7 @@ import org.apache.ratis.util.LifeCycle;
  */
 public final class DivisionView {
     private final RaftServer.Division division;
+    private final MemberId self;
     private final List<MemberSettings.Member> configured;
     private final BooleanSupplier caughtUp;
     private volatile Members members = new Members(null, List.of());
@@ -50,6 +51,7 @@ public final class DivisionView {
     public DivisionView(
             RaftServer.Division division, List<MemberSettings.Member> configured, BooleanSupplier caughtUp) {
         this.division = division;
+        this.self = GroupLayout.memberId(division.getId());
         this.configured = List.copyOf(configured);
         this.caughtUp = caughtUp;
     }
@@ -65,7 +67,7 @@ public final class DivisionView {
             case LEADER ->
                 new Leadership(
                         Leadership.Role.LEADER,
-                        Optional.of(self()),
+                        Optional.of(self),
                         term,
                         info.isLeaderReady() && !steppingDown && caughtUp.getAsBoolean());
             case CANDIDATE -> new Leadership(Leadership.Role.CANDIDATE, Optional.empty(), term, false);
@@ -90,7 +92,7 @@ public final class DivisionView {
     /** True while a change that removes this member is under way. */
     public boolean isLeaving() {
         RaftConfiguration now = division.getRaftConf();
-        return has(now::getPreviousPeers, self()) && !has(now::getCurrentPeers, self());
+        return has(now::getPreviousPeers, self) && !has(now::getCurrentPeers, self);
     }
 
     /**
@@ -103,7 +105,7 @@ public final class DivisionView {
         RaftConfiguration now = division.getRaftConf();
         boolean knows = division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING
                 && now.getLogEntryIndex() >= 0
-                && voters().contains(self());
+                && voters().contains(self);
         if (!knows) {
             return MembershipRole.UNKNOWN;
         }
@@ -268,7 +270,7 @@ public final class DivisionView {
     }
 
     private Leadership.Role roleOf(MemberId id, RaftPeerRole configured, Leadership leadership) {
-        if (id.equals(self())) {
+        if (id.equals(self)) {
             return leadership.role();
         }
         if (leadership.leader().equals(Optional.of(id))) {
@@ -277,15 +279,11 @@ public final class DivisionView {
         return configured == RaftPeerRole.LISTENER ? Leadership.Role.LISTENER : Leadership.Role.FOLLOWER;
     }
 
-    private MemberId self() {
-        return GroupLayout.memberId(division.getId());
-    }
-
     /** The leader that a follower knows. A leader that has just stepped down still has itself there. */
     private Optional<MemberId> leader(DivisionInfo info) {
         return Optional.ofNullable(info.getLeaderId())
                 .map(GroupLayout::memberId)
-                .filter(leader -> !leader.equals(self()));
+                .filter(leader -> !leader.equals(self));
     }
 
     /**

@@ -9,6 +9,8 @@ import io.raftkms.signer.common.key.ConsensusKey.BadSignatureException;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
@@ -36,6 +38,9 @@ public final class VerifiedKey implements AutoCloseable {
      * was asked.
      */
     static final Duration FAIR_DEADLINE = Duration.ofMillis(500);
+
+    /** The prevote and the precommit of one round. */
+    private static final int MOST_AHEAD = 2;
 
     private static final int PATIENCE = 30;
     /** That makes 5,760 calls a day, instead of the 170,000 of two in a second. */
@@ -66,6 +71,9 @@ public final class VerifiedKey implements AutoCloseable {
     private final ConsensusPublicKey enrolled;
     private final SignatureVerifier verifier;
     private final LongSupplier nanoTime;
+    /** Verified signatures that nobody has asked for yet, by what they sign; the oldest first. */
+    private final Map<ByteString, ByteString> ahead = new LinkedHashMap<>();
+
     private volatile PhaseTimes times = PhaseTimes.NONE;
     private volatile Optional<String> refusal = Optional.empty();
     private Condition condition = Condition.UNTESTED;
@@ -118,10 +126,38 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     /**
+     * Computes and verifies a signature now, and keeps it for a later {@link #sign} of the same bytes. Does nothing unless
+     * the whole key is in this process: only then does the signature stay in memory that holds the key anyway. A device or
+     * another member would see it, and a Ledger would refuse every other vote at that position.
+     */
+    public void signAhead(ByteString bytes) {
+        if (traits().equals(KeyTraits.IN_MEMORY)) {
+            CompletableFuture<Void> unused =
+                    sign(bytes, traits().deadline()).thenAccept(signature -> keepAhead(bytes, signature));
+        }
+    }
+
+    private synchronized void keepAhead(ByteString bytes, ByteString signature) {
+        ahead.put(bytes, signature);
+        if (ahead.size() > MOST_AHEAD) {
+            ahead.remove(ahead.keySet().iterator().next());
+        }
+    }
+
+    private synchronized Optional<ByteString> takeAhead(ByteString bytes) {
+        // Spares long raw bytes the hashing.
+        return ahead.isEmpty() ? Optional.empty() : Optional.ofNullable(ahead.remove(bytes));
+    }
+
+    /**
      * As {@link ConsensusKey#sign}. The signature is verified on the thread of the key, and the outcome is noted before
      * the caller gets it.
      */
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
+        Optional<ByteString> ready = refusal.isEmpty() ? takeAhead(bytes) : Optional.empty();
+        if (ready.isPresent()) {
+            return CompletableFuture.completedFuture(ready.get());
+        }
         long asked = nanoTime.getAsLong();
         Verification verifies = new Verification(bytes);
         CompletableFuture<ByteString> released = new CompletableFuture<>();
@@ -275,6 +311,9 @@ public final class VerifiedKey implements AutoCloseable {
     @Override
     public void close() {
         key.close();
+        synchronized (this) {
+            ahead.clear();
+        }
     }
 
     @Override

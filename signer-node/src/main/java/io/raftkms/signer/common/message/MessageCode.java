@@ -221,7 +221,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "No passphrase for the key",
             "The key file is encrypted, and its passphrase was not found or not typed.",
-            "Set passphrase_file in [[providers.softsign]], or pass a systemd credential; docs/keys.md says how."),
+            "Set passphrase_file in the key's table under [providers], or pass a systemd credential; docs/keys.md says how."),
     KEY_PASSPHRASE_WRONG(
             1209,
             ExitCode.KEY,

@@ -43,6 +43,10 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final long HOUR = TimeUnit.HOURS.toNanos(1);
     private static final long CHECKPOINT = TimeUnit.SECONDS.toNanos(10);
+
+    /** An event that wakes the thread belongs to a signature that is on its way, and writing it would slow that down. */
+    private static final long LINGER_MILLIS = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     private final AuditSettings settings;
@@ -202,8 +206,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         if (writer == null && !reopen()) {
             return;
         }
-        long wait = Math.max(0, SECOND - (System.nanoTime() - tickAt));
-        AuditEvent event = queue.poll(ending ? 0 : wait, TimeUnit.NANOSECONDS);
+        AuditEvent event = next();
         writeGapRecord();
         if (event != null) {
             written++;
@@ -212,6 +215,18 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         if (System.nanoTime() - tickAt >= SECOND) {
             tick();
         }
+    }
+
+    /** The next event; null if none comes before the next tick. */
+    private AuditEvent next() throws InterruptedException {
+        AuditEvent event = queue.poll();
+        if (event == null && !ending) {
+            event = queue.poll(Math.max(0, SECOND - (System.nanoTime() - tickAt)), TimeUnit.NANOSECONDS);
+            if (event != null) {
+                TimeUnit.MILLISECONDS.sleep(LINGER_MILLIS);
+            }
+        }
+        return event;
     }
 
     /** Called once a second until it succeeds. */

@@ -109,6 +109,7 @@ public final class SignerMetrics implements LinkEvents {
 
     private Histogram histogram(MetricFamily family, double[] buckets) {
         return Histogram.builder()
+                .withoutExemplars()
                 .name(family.metricName())
                 .help(family.help())
                 .labelNames(family.labels().toArray(String[]::new))

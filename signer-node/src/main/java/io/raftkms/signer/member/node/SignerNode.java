@@ -252,10 +252,6 @@ public final class SignerNode implements AutoCloseable {
                 member::fsyncUnderWay,
                 System::nanoTime);
         disk.start(checks, ticks);
-        member.onFsync(nanos -> {
-            metrics.took(Phase.FSYNC, nanos);
-            disk.fsyncTook(nanos);
-        });
         new PeerPortWatch(
                 member,
                 uncalled -> candidacy.setReason(Candidacy.Reason.NOT_CALLED, uncalled),
@@ -286,25 +282,25 @@ public final class SignerNode implements AutoCloseable {
         long run = random.nextLong();
         GuessFile signedGuesses = opened(new GuessFile(data));
         VotingShare share = new VotingShare(keys::chains, keys::ids, System::nanoTime);
+        Release release = new Release(
+                key -> record.filter(one -> one.isAheadOfLedger(key)).isPresent() ? Optional.empty() : keys.find(key),
+                reason -> {
+                    metrics.refused(reason);
+                    suspects.refused(reason);
+                });
         Guesses guesses = new Guesses(
                 member,
                 chain -> keys.guessesVotes(chain) && share.allowsGuesses(chain),
                 run,
                 metrics::guessed,
                 signedGuesses,
+                release::signAhead,
                 clock,
                 System::nanoTime);
         member.beforeHandover(guesses::beforeHandover);
         LeaderSigning signing = new LeaderSigning(
                 member,
-                new Release(
-                        key -> record.filter(one -> one.isAheadOfLedger(key)).isPresent()
-                                ? Optional.empty()
-                                : keys.find(key),
-                        reason -> {
-                            metrics.refused(reason);
-                            suspects.refused(reason);
-                        }),
+                release,
                 System::nanoTime,
                 audit.isPresent() ? audit.get() : DecisionListener.NONE,
                 metrics,
@@ -320,6 +316,16 @@ public final class SignerNode implements AutoCloseable {
                 new HoldLimits(HoldLimits.HOLD, leaderless, System::nanoTime),
                 ticks,
                 metrics);
+        QuietCollections collections =
+                new QuietCollections(QuietCollections.Eden.ofThisProcess(), () -> signatures.waiting() == 0, ticks);
+        origins.onPrecommitAnswered(collections::pauseBegins);
+        member.onFsync(nanos -> {
+            metrics.took(Phase.FSYNC, nanos);
+            disk.fsyncTook(nanos);
+            if (!member.leadership().ready()) {
+                collections.pauseBegins();
+            }
+        });
 
         // The links to the validator nodes, which do not dial yet.
         ClusterLeaderWatch leaderWatch =

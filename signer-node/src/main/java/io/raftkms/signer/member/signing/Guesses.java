@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.signing;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -25,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -34,10 +36,11 @@ import java.util.function.Predicate;
  *
  * <ol>
  *   <li>{@link #expectPrevote}: a node that has received a proposal will ask for a prevote for it.
+ *   <li>When a guess is committed, the key may compute its signature. That releases nothing.
  *   <li>{@link #answerTo}: if the node asks for what was guessed, the answer is ready, or will be when the guess is
  *       committed. {@link #settle} makes a vote that was signed this way the mark.
- *   <li>{@link #reserve}: anything else goes through the log. Guesses in its way are returned first. Nothing is signed from
- *       a returned guess, and no guess is returned from which something was signed.
+ *   <li>{@link #reserve}: anything else goes through the log. Guesses in its way are returned first. No signature leaves
+ *       for a returned guess, and no guess is returned for which one may have left.
  *   <li>Each prevote for a block is followed by a guess of the precommit for it.
  * </ol>
  *
@@ -56,6 +59,7 @@ public final class Guesses {
     private final long run;
     private final GuessListener listener;
     private final GuessRecord record;
+    private final BiConsumer<KeyId, ByteString> signAhead;
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final AtomicLong numbers = new AtomicLong();
@@ -109,6 +113,7 @@ public final class Guesses {
      * @param allowed whether votes on a chain may be guessed
      * @param run drawn at random by this start
      * @param record proves after a crash what this run has not signed
+     * @param signAhead receives the bytes of each guess when it is committed, and could be signed
      * @param clock for the time in guessed prevotes, which nobody compares
      * @param nanoTime a monotonic clock
      */
@@ -118,6 +123,7 @@ public final class Guesses {
             long run,
             GuessListener listener,
             GuessRecord record,
+            BiConsumer<KeyId, ByteString> signAhead,
             Clock clock,
             LongSupplier nanoTime) {
         this.member = member;
@@ -125,6 +131,7 @@ public final class Guesses {
         this.run = run;
         this.listener = listener;
         this.record = record;
+        this.signAhead = signAhead;
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.handoverNanos = nanoTime.getAsLong() - HANDOVER.toNanos();
@@ -248,7 +255,18 @@ public final class Guesses {
             }
             Reservation expected = new Reservation(at, vote.signBytes());
             Guess guess = new Guess(at, member.self().toString(), run, numbers.incrementAndGet());
-            open.add(new Own(guess, expected, member.submit(new Command.Guess(key, guess, expected.signBytes()))));
+            Own own = new Own(guess, expected);
+            own.made = member.submit(new Command.Guess(key, guess, expected.signBytes()))
+                    .thenApply(outcome -> prepare(own, outcome));
+            open.add(own);
+        }
+
+        /** Runs on the thread that applies the log, which must not wait for the lock. */
+        private Submission prepare(Own own, Submission outcome) {
+            if (isTaken(outcome) && maySign(own.guess) && !own.returned) {
+                signAhead.accept(key, own.expected.signBytes());
+            }
+            return outcome;
         }
 
         /** Its record is still needed to free that guess, and would be overwritten. */
@@ -266,11 +284,11 @@ public final class Guesses {
                 return Optional.empty();
             }
             Own own = found.get();
+            CompletableFuture<Void> recorded = record.signing(key, own.guess);
             if (!own.signed) {
                 listener.ended(key.chainId(), own.made.isDone() ? Result.RIGHT : Result.LATE);
             }
             own.signed = true;
-            CompletableFuture<Void> recorded = record.signing(key, own.guess);
             recorded.whenComplete((done, failure) -> {
                 if (failure != null) {
                     forget(own);
@@ -377,18 +395,17 @@ public final class Guesses {
                 && guessed.taken();
     }
 
-    /** One guess of this run; guarded by the lock of its key. */
+    /** One guess of this run; changed only under the lock of its key. */
     private static final class Own {
         private final Guess guess;
         private final Reservation expected;
-        private final CompletableFuture<Submission> made;
+        private CompletableFuture<Submission> made;
         private boolean signed;
-        private boolean returned;
+        private volatile boolean returned;
 
-        Own(Guess guess, Reservation expected, CompletableFuture<Submission> made) {
+        Own(Guess guess, Reservation expected) {
             this.guess = guess;
             this.expected = expected;
-            this.made = made;
         }
     }
 }

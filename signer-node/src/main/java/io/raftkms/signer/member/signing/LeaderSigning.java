@@ -37,8 +37,10 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -67,6 +69,9 @@ import org.slf4j.LoggerFactory;
 public final class LeaderSigning {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSigning.class);
 
+    /** About the time that a guessed vote needs to reach the node. */
+    private static final long SETTLE_PRECOMMIT_MILLIS = 3;
+
     private final ClusterMember member;
     private final Release release;
     private final LongSupplier nanoTime;
@@ -75,7 +80,7 @@ public final class LeaderSigning {
     private final RequestOrigins origins;
     private final Predicate<String> rawBytes;
     private final Guesses guesses;
-    private final Executor later;
+    private final ScheduledExecutorService later;
 
     /** Receives decisions of the leader that have no entry in the log. Must return at once. */
     @FunctionalInterface
@@ -113,7 +118,7 @@ public final class LeaderSigning {
             RequestOrigins origins,
             Predicate<String> rawBytes,
             Guesses guesses,
-            Executor later) {
+            ScheduledExecutorService later) {
         this.member = member;
         this.release = release;
         this.nanoTime = nanoTime;
@@ -205,13 +210,21 @@ public final class LeaderSigning {
         });
     }
 
-    /** The bytes are committed already. What follows from this vote in the log can wait until it is signed. */
+    /**
+     * The bytes are committed already. What follows from a prevote in the log is urgent, since it includes the guess of the
+     * precommit. What follows from a precommit is not, and would compete with the answer for the disk and the processors.
+     */
     private CompletableFuture<SignatureResult> signGuessed(
             SigningRequest request, ReadyGuess ready, Duration remaining) {
         Reservation guessed = ready.reservation();
         CompletableFuture<SignatureResult> result = release.resultOf(request, new Decision.Reserve(guessed), remaining);
+        Runnable settle = () -> guesses.settle(request.key(), guessed, request.reservation());
         try {
-            later.execute(() -> guesses.settle(request.key(), guessed, request.reservation()));
+            if (guessed.at().step() == Step.PRECOMMIT) {
+                Future<?> unused = later.schedule(settle, SETTLE_PRECOMMIT_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                later.execute(settle);
+            }
         } catch (RejectedExecutionException closing) {
             LOG.debug("signed while the member is closing");
         }
@@ -323,6 +336,11 @@ public final class LeaderSigning {
             return keys.apply(key)
                     .map(health -> health.report().condition() != VerifiedKey.Condition.UNUSABLE)
                     .orElse(false);
+        }
+
+        /** See {@link VerifiedKey#signAhead}. The signature leaves only through {@link #resultOf}, like any other. */
+        public void signAhead(KeyId key, ByteString reserved) {
+            keys.apply(key).ifPresent(found -> found.signAhead(reserved));
         }
 
         /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */

@@ -5,7 +5,9 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 
 /** Counts, for the last minute, which members' links the requests to the leader came from. Safe for several threads. */
@@ -19,7 +21,7 @@ public final class RequestOrigins {
 
     private final LongSupplier nanoTime;
     private final Deque<Request> requests = new ArrayDeque<>();
-    private volatile Runnable afterPrecommit = () -> {};
+    private final List<Runnable> afterPrecommit = new CopyOnWriteArrayList<>();
 
     /** @param nanoTime a monotonic clock */
     public RequestOrigins(LongSupplier nanoTime) {
@@ -27,11 +29,11 @@ public final class RequestOrigins {
     }
 
     /**
-     * Sets a listener that is called after each answered precommit, when the node asks for nothing until the next
+     * Adds a listener that is called after each answered precommit, when the node asks for nothing until the next
      * height. The listener must return at once.
      */
     public void onPrecommitAnswered(Runnable listener) {
-        afterPrecommit = listener;
+        afterPrecommit.add(listener);
     }
 
     /** A request came from a link of this member. */
@@ -44,7 +46,7 @@ public final class RequestOrigins {
 
     /** A precommit was answered. */
     public void answeredPrecommit() {
-        afterPrecommit.run();
+        afterPrecommit.forEach(Runnable::run);
     }
 
     /** Number of requests by member; members without requests are left out. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.key.ConsensusKey.BadSignatureException;
@@ -12,11 +13,13 @@ import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.VerifiedKey.Condition;
 import io.raftkms.signer.common.key.VerifiedKey.Report;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VerifiedKeyTest {
@@ -42,6 +45,68 @@ class VerifiedKeyTest {
 
         assertThat(health.report()).isEqualTo(new Report(Condition.UNTESTED, Duration.ofNanos(7), "", 0));
         assertThat(health.selfTest(LONG).get()).isEqualTo(new Report(Condition.USABLE, Duration.ZERO, "", 0));
+    }
+
+    @Test
+    void aSignatureMadeAheadAnswersOnlyForItsBytes() {
+        RecordedKey key = new RecordedKey(1);
+        VerifiedKey health = health(key);
+        ByteString other = BYTES.concat(BYTES);
+
+        health.signAhead(BYTES);
+
+        SignatureVerifier verifier = SignatureVerifier.of(key.publicKey());
+        assertThat(verifier.verifies(other, health.sign(other, LONG).join())).isTrue();
+        assertThat(verifier.verifies(BYTES, health.sign(BYTES, LONG).join())).isTrue();
+        assertThat(key.asked).containsExactly(BYTES, other);
+    }
+
+    @Test
+    void onlyTheLastTwoSignaturesMadeAheadAreKept() {
+        RecordedKey key = new RecordedKey(1);
+        VerifiedKey health = health(key);
+        List<ByteString> three =
+                Stream.of("a", "b", "c").map(ByteString::copyFromUtf8).toList();
+        three.forEach(health::signAhead);
+        key.asked.clear();
+
+        three.forEach(bytes -> health.sign(bytes, LONG).join());
+
+        assertThat(key.asked).containsExactly(three.get(0));
+    }
+
+    @Test
+    void aWrongSignatureIsNotKeptAhead() {
+        RecordedKey key = new RecordedKey(1);
+        VerifiedKey health = health(key);
+        key.signWrongly();
+
+        health.signAhead(BYTES);
+
+        assertThat(health.report().badSignatures()).isEqualTo(1);
+        assertThat(health.sign(BYTES, LONG)).isCompletedExceptionally();
+    }
+
+    @Test
+    void aRefusedOrClosedKeyReleasesNoSignatureMadeAhead() {
+        VerifiedKey health = health(new SoftsignConsensusKey(ConsensusKeyTest.seed(SEED)));
+        health.signAhead(BYTES);
+
+        health.refuse(Optional.of("shares sign for this key"));
+        assertThat(health.sign(BYTES, LONG)).isCompletedExceptionally();
+        health.refuse(Optional.empty());
+        health.close();
+        assertThat(health.sign(BYTES, LONG)).isCompletedExceptionally();
+    }
+
+    @Test
+    void aDeviceSignsNothingAhead() {
+        RecordedKey key = new RecordedKey(1);
+        key.traits = new KeyTraits("a device", Integer.MAX_VALUE, true, LONG, LONG);
+
+        health(key).signAhead(BYTES);
+
+        assertThat(key.asked).isEmpty();
     }
 
     @Test

@@ -78,6 +78,7 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                         0,
                         (chain, result) -> {},
                         Guesses.GuessRecord.NONE,
+                        release::signAhead,
                         Clock.systemUTC(),
                         System::nanoTime),
                 scheduler);

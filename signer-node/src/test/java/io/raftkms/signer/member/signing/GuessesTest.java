@@ -51,6 +51,7 @@ class GuessesTest {
 
         assertThat(reply.join()).isInstanceOf(SignatureResult.Signed.class);
         assertThat(member.guessed).containsExactly(Result.RIGHT);
+        member.scheduler.tick();
         assertThat(member.cluster.lastSubmitted().command())
                 .as("the signed vote becomes the mark")
                 .isInstanceOf(Command.Reserve.class);
@@ -58,6 +59,46 @@ class GuessesTest {
         assertThat(key().guesses()).isEmpty();
         assertThat(key().mark())
                 .isEqualTo(member.signing(request(NIL)).reservation().at());
+    }
+
+    /** Promise S2 holds for the computation too, not only for the release. */
+    @Test
+    void theKeySignsAGuessWhenItIsCommittedAndNotAgain() {
+        ByteString precommit = SignBytes.vote(Requests.CHAIN, precommit(5, ByteString.EMPTY));
+        member.answer(request(prevote(5)));
+        member.cluster.commit(member.cluster.submitted.get(0));
+        assertThat(member.key.asked).doesNotContain(precommit);
+
+        member.cluster.commit(member.cluster.lastSubmitted());
+        assertThat(member.key.asked).contains(precommit);
+
+        SignatureResult reply =
+                member.answer(request(precommit(5, ByteString.EMPTY))).join();
+        assertThat(member.verifier().verifies(precommit, ((SignatureResult.Signed) reply).signature()))
+                .isTrue();
+        assertThat(member.key.asked).containsOnlyOnce(precommit);
+    }
+
+    @Test
+    void theKeyDoesNotSignAGuessThatWasReturnedBeforeItsCommit() {
+        member.answer(request(prevote(5)));
+        member.answer(request(NIL));
+
+        List.copyOf(member.cluster.submitted).forEach(member.cluster::commit);
+
+        assertThat(member.key.asked)
+                .hasSize(2)
+                .doesNotContain(SignBytes.vote(Requests.CHAIN, precommit(5, ByteString.EMPTY)));
+    }
+
+    @Test
+    void theKeyDoesNotSignAGuessThatTheLedgerRefused() {
+        member.guesses.expectPrevote(member.keyId, 5, 0, Requests.BLOCK);
+        member.cluster.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+
+        member.cluster.commit(member.cluster.lastSubmitted());
+
+        assertThat(member.key.asked).isEmpty();
     }
 
     /** Its reservation has the time of the prevote. */

@@ -1,17 +1,14 @@
 package io.raftkms.signer.member.signing;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier.Ed25519Verifier;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.PhaseTimes;
-import io.raftkms.signer.common.key.ConsensusKey;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
@@ -56,6 +53,7 @@ final class SigningMember {
             7,
             (chain, result) -> guessed.add(result),
             Guesses.GuessRecord.NONE,
+            release::signAhead,
             Clock.systemUTC(),
             nanos::get);
     final ManualScheduler scheduler = new ManualScheduler();
@@ -123,26 +121,8 @@ final class SigningMember {
 
     /** Releases signatures of the same key, as if it were kept in a device. */
     Release releaseWith(KeyTraits traits) {
-        ConsensusKey inDevice = new KeyWithTraits(key, traits);
-        VerifiedKey ofDevice = new VerifiedKey(inDevice, key.publicKey(), nanos::get);
+        key.traits = traits;
+        VerifiedKey ofDevice = new VerifiedKey(key, key.publicKey(), nanos::get);
         return new Release(id -> Optional.of(ofDevice), reason -> {});
-    }
-
-    /** A key that says of itself what a device would say. */
-    private record KeyWithTraits(ConsensusKey key, KeyTraits traits) implements ConsensusKey {
-        @Override
-        public ConsensusPublicKey publicKey() {
-            return key.publicKey();
-        }
-
-        @Override
-        public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
-            return key.sign(bytes, deadline);
-        }
-
-        @Override
-        public void close() {
-            key.close();
-        }
     }
 }

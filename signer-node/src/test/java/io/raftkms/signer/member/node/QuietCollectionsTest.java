@@ -1,0 +1,106 @@
+package io.raftkms.signer.member.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.ManualScheduler;
+import io.raftkms.signer.member.node.QuietCollections.Eden;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class QuietCollectionsTest {
+    private static final long SIZE = 8 << 20;
+
+    private final FakeEden eden = new FakeEden();
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private boolean idle = true;
+    private final QuietCollections collections = new QuietCollections(Optional.of(eden), () -> idle, scheduler);
+
+    @Test
+    void aHalfFullEdenIsCollectedOnceThePauseHasLasted() {
+        eden.used = SIZE / 2;
+
+        collections.pauseBegins();
+        assertThat(eden.filled).isZero();
+        scheduler.tick();
+
+        assertThat(eden.collections).isEqualTo(1);
+        assertThat(eden.filled).isEqualTo(SIZE / 2);
+    }
+
+    @Test
+    void anEmptierEdenIsLeftAlone() {
+        eden.used = SIZE / 2 - 1;
+
+        collections.pauseBegins();
+        scheduler.tick();
+
+        assertThat(eden.filled).isZero();
+    }
+
+    @Test
+    void nothingIsCollectedWhileARequestWaits() {
+        eden.used = SIZE / 2;
+
+        collections.pauseBegins();
+        idle = false;
+        scheduler.tick();
+
+        assertThat(eden.filled).isZero();
+    }
+
+    @Test
+    void aPauseThatEndedCountsNoMore() {
+        eden.used = SIZE / 2;
+        collections.pauseBegins();
+        eden.used = 0;
+        collections.pauseBegins();
+        eden.used = SIZE / 2;
+
+        scheduler.tick();
+
+        assertThat(eden.filled).isZero();
+    }
+
+    @Test
+    void theFillingEndsIfNoCollectionComes() {
+        eden.used = SIZE / 2;
+        eden.limit = Long.MAX_VALUE;
+
+        collections.pauseBegins();
+        scheduler.tick();
+
+        assertThat(eden.used).isEqualTo(2 * SIZE);
+    }
+
+    @Test
+    void aJvmIsLeftToItsCollector() {
+        assertThat(Eden.ofThisProcess()).isEmpty();
+    }
+
+    private static final class FakeEden implements Eden {
+        private long limit = SIZE;
+        private long used;
+        private long filled;
+        private int collections;
+
+        @Override
+        public long size() {
+            return SIZE;
+        }
+
+        @Override
+        public long used() {
+            return used;
+        }
+
+        @Override
+        public void fill(int bytes) {
+            filled += bytes;
+            used += bytes;
+            if (used >= limit) {
+                used = 0;
+                collections++;
+            }
+        }
+    }
+}
