@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Moves the garbage collections of the native program into the pauses between requests. A collection stops all threads for
  * some milliseconds. It begins when eden, the space for new objects, is full, and mostly a request fills it. So when a pause
- * begins and eden is half full, this class fills the rest. {@code System.gc()} would collect the whole heap, which takes
+ * begins and eden is two thirds full, this class fills the rest. {@code System.gc()} would collect the whole heap, which takes
  * eight times as long.
  *
  * <p>A pause begins for the leader when it has answered a precommit, and for a follower when it has forced an entry to disk.
@@ -33,7 +33,7 @@ final class QuietCollections {
 
     /** The space for new objects. */
     interface Eden {
-        /** Bytes. The collector may make it up to twice as large. */
+        /** Bytes; too few until the first collection. */
         long size();
 
         /** Bytes; fewer after a collection. */
@@ -61,7 +61,7 @@ final class QuietCollections {
     /** Probably no request comes for a while. Returns at once. */
     void pauseBegins() {
         long pause = pauses.incrementAndGet();
-        if (eden.filter(QuietCollections::isHalfFull).isEmpty()) {
+        if (eden.filter(QuietCollections::isFillingUp).isEmpty()) {
             return;
         }
         try {
@@ -73,19 +73,20 @@ final class QuietCollections {
 
     private void collectIn(long pause) {
         if (pauses.get() == pause && idle.getAsBoolean()) {
-            eden.filter(QuietCollections::isHalfFull).ifPresent(QuietCollections::fillUntilCollected);
+            eden.filter(QuietCollections::isFillingUp).ifPresent(QuietCollections::fillUntilCollected);
         }
     }
 
-    private static boolean isHalfFull(Eden eden) {
-        return eden.used() >= eden.size() / 2;
+    private static boolean isFillingUp(Eden eden) {
+        return 3 * eden.used() >= 2 * eden.size();
     }
 
     /** In small pieces: the collector keeps large arrays apart, and asks the system for new memory for each. */
     private static void fillUntilCollected(Eden eden) {
         int piece = 32 * 1024;
         long before = eden.used();
-        for (long filled = before; eden.used() >= before && filled < 2 * eden.size(); filled += piece) {
+        long most = eden.size();
+        for (long filled = 0; eden.used() >= before && filled < most; filled += piece) {
             eden.fill(piece);
         }
     }
@@ -101,9 +102,10 @@ final class QuietCollections {
             this.pool = pool;
         }
 
+        /** The pool does not tell its size. But it is fixed, and was reached before every collection. */
         @Override
         public long size() {
-            return pool.getUsage().getInit();
+            return pool.getPeakUsage().getUsed();
         }
 
         @Override

@@ -8,7 +8,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QuietCollectionsTest {
-    private static final long SIZE = 8 << 20;
+    private static final long SIZE = 12 << 20;
+    private static final long TWO_THIRDS = 8 << 20;
 
     private final FakeEden eden = new FakeEden();
     private final ManualScheduler scheduler = new ManualScheduler();
@@ -16,20 +17,20 @@ class QuietCollectionsTest {
     private final QuietCollections collections = new QuietCollections(Optional.of(eden), () -> idle, scheduler);
 
     @Test
-    void aHalfFullEdenIsCollectedOnceThePauseHasLasted() {
-        eden.used = SIZE / 2;
+    void anEdenThatFillsUpIsCollectedOnceThePauseHasLasted() {
+        eden.used = TWO_THIRDS;
 
         collections.pauseBegins();
         assertThat(eden.filled).isZero();
         scheduler.tick();
 
         assertThat(eden.collections).isEqualTo(1);
-        assertThat(eden.filled).isEqualTo(SIZE / 2);
+        assertThat(eden.filled).isEqualTo(SIZE - TWO_THIRDS);
     }
 
     @Test
     void anEmptierEdenIsLeftAlone() {
-        eden.used = SIZE / 2 - 1;
+        eden.used = TWO_THIRDS - 1;
 
         collections.pauseBegins();
         scheduler.tick();
@@ -39,7 +40,7 @@ class QuietCollectionsTest {
 
     @Test
     void nothingIsCollectedWhileARequestWaits() {
-        eden.used = SIZE / 2;
+        eden.used = TWO_THIRDS;
 
         collections.pauseBegins();
         idle = false;
@@ -50,11 +51,11 @@ class QuietCollectionsTest {
 
     @Test
     void aPauseThatEndedCountsNoMore() {
-        eden.used = SIZE / 2;
+        eden.used = TWO_THIRDS;
         collections.pauseBegins();
         eden.used = 0;
         collections.pauseBegins();
-        eden.used = SIZE / 2;
+        eden.used = TWO_THIRDS;
 
         scheduler.tick();
 
@@ -63,13 +64,13 @@ class QuietCollectionsTest {
 
     @Test
     void theFillingEndsIfNoCollectionComes() {
-        eden.used = SIZE / 2;
+        eden.used = TWO_THIRDS;
         eden.limit = Long.MAX_VALUE;
 
         collections.pauseBegins();
         scheduler.tick();
 
-        assertThat(eden.used).isEqualTo(2 * SIZE);
+        assertThat(eden.filled).isEqualTo(SIZE);
     }
 
     @Test
