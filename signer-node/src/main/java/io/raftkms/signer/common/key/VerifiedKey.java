@@ -10,6 +10,7 @@ import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -144,9 +145,15 @@ public final class VerifiedKey implements AutoCloseable {
         }
     }
 
+    /** Also forgets the older signatures: the node has passed them. */
     private synchronized Optional<ByteString> takeAhead(ByteString bytes) {
-        // Spares long raw bytes the hashing.
-        return ahead.isEmpty() ? Optional.empty() : Optional.ofNullable(ahead.remove(bytes));
+        List<ByteString> signed = List.copyOf(ahead.keySet());
+        int found = signed.indexOf(bytes);
+        if (found < 0) {
+            return Optional.empty();
+        }
+        signed.subList(0, found).forEach(ahead::remove);
+        return Optional.of(ahead.remove(bytes));
     }
 
     /**

@@ -99,8 +99,10 @@ final class LeadershipTransfer {
     private static <T> Optional<T> await(CompletableFuture<T> result) {
         try {
             return Optional.of(result.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             LOG.warn("stopping: {}", e.getMessage());
+        } catch (TimeoutException e) {
+            LOG.warn("stopping: no other member took over within {} ms", LIMIT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -113,7 +113,7 @@ public final class Guesses {
      * @param allowed whether votes on a chain may be guessed
      * @param run drawn at random by this start
      * @param record proves after a crash what this run has not signed
-     * @param signAhead receives the bytes of each guess when it is committed, and could be signed
+     * @param signAhead receives the bytes of each guess once it is committed, if it may be signed
      * @param clock for the time in guessed prevotes, which nobody compares
      * @param nanoTime a monotonic clock
      */
@@ -261,7 +261,7 @@ public final class Guesses {
             open.add(own);
         }
 
-        /** Runs on the thread that applies the log, which must not wait for the lock. */
+        /** Takes no lock, since it usually runs on the thread that applies the log. */
         private Submission prepare(Own own, Submission outcome) {
             if (isTaken(outcome) && maySign(own.guess) && !own.returned) {
                 signAhead.accept(key, own.expected.signBytes());
@@ -340,6 +340,9 @@ public final class Guesses {
                     }
                     // Again if it was returned before: that may have been lost with the leadership.
                     CompletableFuture<Submission> unused = giveBack(own);
+                } else if (inTheWay) {
+                    // The signed vote comes first, so that the ledger refuses this request as a conflict.
+                    makeMark(own.expected);
                 }
             }
             CompletableFuture<Submission> submitted = member.submit(command);
@@ -348,10 +351,14 @@ public final class Guesses {
         }
 
         synchronized void settle(Reservation signed, Reservation asked) {
+            makeMark(signed);
+            precommitAfter(asked).ifPresent(this::guess);
+        }
+
+        private void makeMark(Reservation signed) {
             if (isOpen(signed.at())) {
                 CompletableFuture<Submission> unused = member.submit(new Command.Reserve(key, signed));
             }
-            precommitAfter(asked).ifPresent(this::guess);
         }
 
         private boolean isOpen(HeightRoundStep at) {

@@ -76,6 +76,20 @@ class VerifiedKeyTest {
     }
 
     @Test
+    void aSignatureMadeAheadIsForgottenWhenALaterOneIsAskedFor() {
+        RecordedKey key = new RecordedKey(1);
+        VerifiedKey health = health(key);
+        ByteString later = BYTES.concat(BYTES);
+        health.signAhead(BYTES);
+        health.signAhead(later);
+
+        health.sign(later, LONG).join();
+        health.sign(BYTES, LONG).join();
+
+        assertThat(key.asked).containsExactly(BYTES, later, BYTES);
+    }
+
+    @Test
     void aWrongSignatureIsNotKeptAhead() {
         RecordedKey key = new RecordedKey(1);
         VerifiedKey health = health(key);

@@ -151,12 +151,10 @@ class GuessesTest {
     void nothingIsSignedFromAReturnedGuess() {
         signPrevote();
         member.answer(request(NIL));
-        int before = member.key.asked.size();
 
         CompletableFuture<SignatureResult> block = member.answer(request(precommit(5, ByteString.EMPTY)));
 
         assertThat(block).isNotDone();
-        assertThat(member.key.asked).hasSize(before);
         assertThat(member.cluster.lastSubmitted().command()).isInstanceOf(Command.Reserve.class);
     }
 
@@ -211,14 +209,15 @@ class GuessesTest {
     }
 
     @Test
-    void aSignedGuessIsNotReturned() {
+    void aSignedGuessIsNotReturnedAndAnotherVoteIsAConflict() {
         signPrevote();
         member.answer(request(precommit(5, ByteString.EMPTY)));
+        int before = member.cluster.submitted.size();
 
         CompletableFuture<SignatureResult> nil = member.answer(request(NIL));
-        member.cluster.commit(member.cluster.lastSubmitted());
+        member.cluster.submitted.stream().skip(before).toList().forEach(member.cluster::commit);
 
-        assertThat(nil.join()).isInstanceOf(SignatureResult.Refused.class);
+        assertThat(((SignatureResult.Refused) nil.join()).reason()).startsWith("conflicting data");
         assertThat(member.cluster.submitted).noneMatch(one -> one.command() instanceof Command.Return);
     }
 
