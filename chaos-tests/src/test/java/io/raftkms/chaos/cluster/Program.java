@@ -304,7 +304,12 @@ public record Program(
     private List<String> command(List<String> heap, List<String> arguments) throws IOException {
         if (compiled.isPresent()) {
             return Stream.concat(
-                            Stream.of(compiled.get().toString(), "-Xmx128m", "-Xmn16m", "-XX:+ExitOnOutOfMemoryError"),
+                            Stream.of(
+                                    compiled.get().toString(),
+                                    "-Xmx128m",
+                                    "-Xms36m",
+                                    "-Xmn12m",
+                                    "-XX:+ExitOnOutOfMemoryError"),
                             arguments.stream())
                     .toList();
         }
