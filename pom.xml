@@ -466,7 +466,8 @@
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <!-- Each takes its ports from a range of its own. -->
-            <raftkms.test.fork>${surefire.forkNumber}</raftkms.test.fork>
+            <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
+            <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
           </systemPropertyVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>

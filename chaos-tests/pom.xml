@@ -113,7 +113,8 @@
             <raftkms.home>${project.basedir}/..</raftkms.home>
             <raftkms.kill.rounds>${raftkms.kill.rounds}</raftkms.kill.rounds>
             <!-- Each takes its ports from a range of its own. -->
-            <raftkms.test.fork>${surefire.forkNumber}</raftkms.test.fork>
+            <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->
+            <raftkms.test.fork>0${surefire.forkNumber}</raftkms.test.fork>
           </systemPropertyVariables>
         </configuration>
       </plugin>
