@@ -62,6 +62,8 @@ final class ReleaseVariants {
                         "a vote is signed from a guess that was returned; nothing looks whether the guess is still open",
                         List.of(
                                 new Edit(GUESSES, "!own.returned && ", ""),
+                                new Edit(GUESSES, "applied.answer().equals(new Answer.Returned(true))", "false"),
+                                new Edit(GUESSES, "!own.made.isDone() || isOpen(asked.at())", "true"),
                                 new Edit(GUESSES, "state.guesses().contains(guess)", "state != null")),
                         new GuessedWrong(),
                         Set.of("S1")),
