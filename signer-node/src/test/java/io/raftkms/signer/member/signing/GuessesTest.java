@@ -151,10 +151,12 @@ class GuessesTest {
     void nothingIsSignedFromAReturnedGuess() {
         signPrevote();
         member.answer(request(NIL));
+        int before = member.key.asked.size();
 
         CompletableFuture<SignatureResult> block = member.answer(request(precommit(5, ByteString.EMPTY)));
 
         assertThat(block).isNotDone();
+        assertThat(member.key.asked).hasSize(before);
         assertThat(member.cluster.lastSubmitted().command()).isInstanceOf(Command.Reserve.class);
     }
 
