@@ -82,6 +82,7 @@ public final class VerifiedKey implements AutoCloseable {
     private long lastNanos;
     private String cause = "";
     private long badSignatures;
+    private boolean closed;
 
     /**
      * @param key the key that signs; closing this object also closes it
@@ -139,7 +140,9 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     private synchronized void keepAhead(ByteString bytes, ByteString signature) {
-        ahead.put(bytes, signature);
+        if (!closed) {
+            ahead.put(bytes, signature);
+        }
         if (ahead.size() > MOST_AHEAD) {
             ahead.remove(ahead.keySet().iterator().next());
         }
@@ -319,6 +322,7 @@ public final class VerifiedKey implements AutoCloseable {
     public void close() {
         key.close();
         synchronized (this) {
+            closed = true;
             ahead.clear();
         }
     }

@@ -114,6 +114,18 @@ class VerifiedKeyTest {
     }
 
     @Test
+    void aSignatureThatIsFinishedAfterTheKeyWasClosedIsNotKept() {
+        RecordedKey key = new RecordedKey(1);
+        VerifiedKey health = health(key);
+        health.close();
+
+        health.signAhead(BYTES);
+        health.sign(BYTES, LONG).join();
+
+        assertThat(key.asked).containsExactly(BYTES, BYTES);
+    }
+
+    @Test
     void aDeviceSignsNothingAhead() {
         RecordedKey key = new RecordedKey(1);
         key.traits = new KeyTraits("a device", Integer.MAX_VALUE, true, LONG, LONG);
