@@ -234,7 +234,7 @@ public record NotReady(String cause, String next) {
                 return Failure.of(
                         MessageCode.CONFIGURATION_NO_KEY,
                         "key " + shown + " is enrolled on chain " + chain + ", and this member does not have it",
-                        "add its [[providers.softsign]] on this member and run raftkms reload");
+                        "add its table under [providers] on this member and run raftkms reload");
             }
             return Failure.of(
                     MessageCode.KEY_NOT_ENROLLED,

@@ -85,10 +85,13 @@ final class LeadershipTransfer {
      */
     void beforeStop(Successors successors) {
         Optional<MemberId> able = member.leadership().role() == Leadership.Role.LEADER
-                ? await(successors.withAsManyKeys()).flatMap(found -> found).filter(successors::isUpToDate)
+                ? await(successors.withAsManyKeys(), "no successor was found")
+                        .flatMap(found -> found)
+                        .filter(successors::isUpToDate)
                 : Optional.empty();
         long began = System.nanoTime();
-        able.flatMap(next -> await(member.transferLeadership(Optional.of(next), LIMIT)))
+        able.flatMap(next ->
+                        await(member.transferLeadership(Optional.of(next), LIMIT), next.name() + " did not take over"))
                 .or(() -> member.handOverLeadership(LIMIT))
                 .ifPresent(leader -> {
                     long gap = Duration.ofNanos(System.nanoTime() - began).toMillis();
@@ -96,13 +99,14 @@ final class LeadershipTransfer {
                 });
     }
 
-    private static <T> Optional<T> await(CompletableFuture<T> result) {
+    /** @param ifLate what the log says if there is no result in time */
+    private static <T> Optional<T> await(CompletableFuture<T> result, String ifLate) {
         try {
             return Optional.of(result.get(LIMIT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (ExecutionException e) {
             LOG.warn("stopping: {}", e.getMessage());
         } catch (TimeoutException e) {
-            LOG.warn("stopping: no other member took over within {} ms", LIMIT.toMillis());
+            LOG.warn("stopping: {} within {} ms", ifLate, LIMIT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
