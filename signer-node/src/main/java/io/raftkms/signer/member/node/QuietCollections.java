@@ -26,7 +26,7 @@ final class QuietCollections {
     /** By then the answer has reached the node, and the next request has come if the node asks back to back. */
     private static final long QUIET_MILLIS = 8;
 
-    private final Optional<Eden> eden;
+    private final Eden eden;
     private final BooleanSupplier idle;
     private final ScheduledExecutorService scheduler;
     private final AtomicLong pauses = new AtomicLong();
@@ -52,7 +52,7 @@ final class QuietCollections {
     }
 
     /** @param idle whether no link of this member waits for a signature */
-    QuietCollections(Optional<Eden> eden, BooleanSupplier idle, ScheduledExecutorService scheduler) {
+    QuietCollections(Eden eden, BooleanSupplier idle, ScheduledExecutorService scheduler) {
         this.eden = eden;
         this.idle = idle;
         this.scheduler = scheduler;
@@ -61,7 +61,7 @@ final class QuietCollections {
     /** Probably no request comes for a while. Returns at once. */
     void pauseBegins() {
         long pause = pauses.incrementAndGet();
-        if (eden.filter(QuietCollections::isFillingUp).isEmpty()) {
+        if (!isFillingUp()) {
             return;
         }
         try {
@@ -72,17 +72,17 @@ final class QuietCollections {
     }
 
     private void collectIn(long pause) {
-        if (pauses.get() == pause && idle.getAsBoolean()) {
-            eden.filter(QuietCollections::isFillingUp).ifPresent(QuietCollections::fillUntilCollected);
+        if (pauses.get() == pause && idle.getAsBoolean() && isFillingUp()) {
+            fillUntilCollected();
         }
     }
 
-    private static boolean isFillingUp(Eden eden) {
+    private boolean isFillingUp() {
         return 3 * eden.used() >= 2 * eden.size();
     }
 
     /** In small pieces: the collector keeps large arrays apart, and asks the system for new memory for each. */
-    private static void fillUntilCollected(Eden eden) {
+    private void fillUntilCollected() {
         int piece = 32 * 1024;
         long before = eden.used();
         long most = eden.size();

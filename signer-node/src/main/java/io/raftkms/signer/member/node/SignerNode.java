@@ -316,14 +316,15 @@ public final class SignerNode implements AutoCloseable {
                 new HoldLimits(HoldLimits.HOLD, leaderless, System::nanoTime),
                 ticks,
                 metrics);
-        QuietCollections collections =
-                new QuietCollections(QuietCollections.Eden.ofThisProcess(), () -> signatures.waiting() == 0, ticks);
-        origins.onPrecommitAnswered(collections::pauseBegins);
+        Optional<QuietCollections> collections = QuietCollections.Eden.ofThisProcess()
+                .map(eden -> new QuietCollections(eden, () -> signatures.waiting() == 0, ticks));
+        Runnable pauseBegins = () -> collections.ifPresent(QuietCollections::pauseBegins);
+        origins.onPrecommitAnswered(pauseBegins);
         member.onFsync(nanos -> {
             metrics.took(Phase.FSYNC, nanos);
             disk.fsyncTook(nanos);
             if (!member.leadership().ready()) {
-                collections.pauseBegins();
+                pauseBegins.run();
             }
         });
 

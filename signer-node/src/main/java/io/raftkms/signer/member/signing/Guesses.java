@@ -355,10 +355,11 @@ public final class Guesses {
             precommitAfter(asked).ifPresent(this::guess);
         }
 
-        private void makeMark(Reservation signed) {
-            if (isOpen(signed.at())) {
-                CompletableFuture<Submission> unused = member.submit(new Command.Reserve(key, signed));
-            }
+        /** Empty if the guess is over already. */
+        private Optional<CompletableFuture<Submission>> makeMark(Reservation signed) {
+            return isOpen(signed.at())
+                    ? Optional.of(member.submit(new Command.Reserve(key, signed)))
+                    : Optional.empty();
         }
 
         private boolean isOpen(HeightRoundStep at) {
@@ -374,8 +375,8 @@ public final class Guesses {
 
         synchronized List<CompletableFuture<Submission>> endAll() {
             return List.copyOf(open).stream()
-                    .filter(own -> !own.signed || isOpen(own.guess.at()))
-                    .map(own -> own.signed ? member.submit(new Command.Reserve(key, own.expected)) : giveBack(own))
+                    .map(own -> own.signed ? makeMark(own.expected) : Optional.of(giveBack(own)))
+                    .flatMap(Optional::stream)
                     .toList();
         }
 

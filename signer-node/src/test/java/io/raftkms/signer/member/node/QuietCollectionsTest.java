@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.member.node.QuietCollections.Eden;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QuietCollectionsTest {
@@ -14,7 +13,7 @@ class QuietCollectionsTest {
     private final FakeEden eden = new FakeEden();
     private final ManualScheduler scheduler = new ManualScheduler();
     private boolean idle = true;
-    private final QuietCollections collections = new QuietCollections(Optional.of(eden), () -> idle, scheduler);
+    private final QuietCollections collections = new QuietCollections(eden, () -> idle, scheduler);
 
     @Test
     void anEdenThatFillsUpIsCollectedOnceThePauseHasLasted() {
