@@ -38,10 +38,34 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
 
     private volatile Path received;
 
+    /** Whether the directory has had no snapshot since the start, and none is being installed. */
+    private volatile boolean empty;
+
     @Override
     public void init(RaftStorage storage) throws IOException {
         super.init(storage);
         received = storage.getStorageDir().getTmpDir().toPath();
+        empty = getLatestSnapshot() == null;
+    }
+
+    /** Ratis asks twice for each append, and would list the directory every time until it finds a snapshot. */
+    @Override
+    public SingleFileSnapshotInfo getLatestSnapshot() {
+        return empty ? null : super.getLatestSnapshot();
+    }
+
+    @Override
+    public SingleFileSnapshotInfo updateLatestSnapshot(SingleFileSnapshotInfo found) {
+        SingleFileSnapshotInfo latest = super.updateLatestSnapshot(found);
+        if (latest != null) {
+            empty = false;
+        }
+        return latest;
+    }
+
+    /** Ratis may put a received snapshot into the directory from now on. */
+    void expectInstallation() {
+        empty = false;
     }
 
     /** Does nothing. While a snapshot is being written, Ratis calls this after every entry. */

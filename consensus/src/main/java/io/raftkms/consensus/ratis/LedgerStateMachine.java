@@ -140,6 +140,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     @Override
     public synchronized void pause() {
         snapshots.pause();
+        storage.expectInstallation();
         forceReceived();
         if (getLifeCycleState() == LifeCycle.State.RUNNING) {
             getLifeCycle().transition(LifeCycle.State.PAUSING);

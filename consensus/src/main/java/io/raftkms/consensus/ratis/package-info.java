@@ -64,6 +64,8 @@
  * <tr><td>{@code LedgerStateMachine.pause},
  *     {@code LedgerSnapshots.SnapshotFiles.forceInstalled}<td>{@code SnapshotManager} renames a received snapshot into
  *     place without an fsync, and the log is purged afterwards<td>it forces files and directories before the purge
+ * <tr><td>{@code LedgerSnapshots.getLatestSnapshot}<td>{@code SimpleStateMachineStorage} lists the directory at every
+ *     call until there is a snapshot, on a follower twice for each append<td>it remembers that there is none
  * <tr><td>{@code RaftConnections.PeerChannels} *: the fields of type {@code ManagedChannel} in
  *     {@code GrpcServerProtocolClient} of {@code ratis-grpc}<td>nothing can keep the channels to other servers
  *     connected, probe them, or limit their reconnect back-off<td>a customizer for the channel builder, like
