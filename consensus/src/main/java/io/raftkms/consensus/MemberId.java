@@ -1,7 +1,6 @@
 package io.raftkms.consensus;
 
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /**
  * The permanent id of a member. Names may be reused, ids may not. The nonce is drawn when the member's identity is
@@ -14,19 +13,29 @@ import java.util.regex.Pattern;
  * @param nonce 16 lower-case hex digits
  */
 public record MemberId(String name, String nonce) {
-    private static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
-    private static final Pattern NONCE = Pattern.compile("[0-9a-f]{16}");
+    private static final String NAME_CHARACTERS = "abcdefghijklmnopqrstuvwxyz0123456789-";
+    private static final String HEX_DIGITS = "0123456789abcdef";
 
     /** The first half of every witness' nonce: "witn" in ASCII. */
     public static final String WITNESS_PREFIX = "7769746e";
 
     public MemberId {
-        if (!NAME.matcher(name).matches()) {
+        if (name.isEmpty() || name.length() > 32 || !hasOnly(NAME_CHARACTERS, name)) {
             throw new IllegalArgumentException("member name is 1-32 of a-z, 0-9 and hyphen, not " + name);
         }
-        if (!NONCE.matcher(nonce).matches()) {
+        if (nonce.length() != 16 || !hasOnly(HEX_DIGITS, nonce)) {
             throw new IllegalArgumentException("member nonce is 16 lower-case hex digits, not " + nonce);
         }
+    }
+
+    /** Without a regular expression, because ids are parsed several times for each log entry. */
+    private static boolean hasOnly(String allowed, String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (allowed.indexOf(text.charAt(i)) < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether this member is a witness: it votes and replicates, but has no keys and no links. */

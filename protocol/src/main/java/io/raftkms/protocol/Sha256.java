@@ -8,6 +8,9 @@ import java.util.HexFormat;
 public final class Sha256 {
     public static final int BYTES = 32;
 
+    /** Never updated. A copy takes far less time than a search among the providers. */
+    private static final MessageDigest EMPTY = find();
+
     private Sha256() {}
 
     public static byte[] of(byte[] bytes) {
@@ -33,6 +36,14 @@ public final class Sha256 {
 
     /** A new digest object, for input that comes in pieces. */
     public static MessageDigest digest() {
+        try {
+            return (MessageDigest) EMPTY.clone();
+        } catch (CloneNotSupportedException ofAnotherProvider) {
+            return find();
+        }
+    }
+
+    private static MessageDigest find() {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {

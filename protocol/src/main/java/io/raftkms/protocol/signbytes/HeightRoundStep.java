@@ -1,7 +1,5 @@
 package io.raftkms.protocol.signbytes;
 
-import java.util.Comparator;
-
 /**
  * A position in a chain's consensus: height, round and step, compared in this order.
  *
@@ -10,9 +8,6 @@ import java.util.Comparator;
  * @param step step within the round
  */
 public record HeightRoundStep(long height, int round, Step step) implements Comparable<HeightRoundStep> {
-    private static final Comparator<HeightRoundStep> ORDER = Comparator.comparingLong(HeightRoundStep::height)
-            .thenComparingInt(HeightRoundStep::round)
-            .thenComparing(HeightRoundStep::step);
 
     /** The lowest position, below every one that can be signed. */
     public static final HeightRoundStep ZERO = new HeightRoundStep(0, 0, Step.NONE);
@@ -38,7 +33,10 @@ public record HeightRoundStep(long height, int round, Step step) implements Comp
 
     @Override
     public int compareTo(HeightRoundStep other) {
-        return ORDER.compare(this, other);
+        if (height != other.height) {
+            return Long.compare(height, other.height);
+        }
+        return round != other.round ? Integer.compare(round, other.round) : step.compareTo(other.step);
     }
 
     /** For example {@code 12/0/prevote}. */

@@ -286,14 +286,20 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                             : "raw bytes are not signed on chain " + settings.chainId()
                                     + "; if it is a Celestia chain, set raw_bytes = true in its [[chain]] table");
         }
-        String what = request instanceof PrivvalRequest.PubKey ? "" : "; asked for " + DecisionLog.describe(request);
-        if (!named.chainId().equals(settings.chainId())) {
+        return fault(named)
+                .map(why -> request instanceof PrivvalRequest.PubKey
+                        ? why
+                        : why + "; asked for " + DecisionLog.describe(request));
+    }
+
+    private Optional<String> fault(PrivvalRequest.OfChain request) {
+        if (!request.chainId().equals(settings.chainId())) {
             return Optional.of("this link signs on chain " + settings.chainId() + ", not on "
-                    + PrintableText.quote(named.chainId()) + what);
+                    + PrintableText.quote(request.chainId()));
         }
         Optional<String> violation = RequestLimits.violation(request);
         if (violation.isPresent()) {
-            return Optional.of(violation.get() + what);
+            return violation;
         }
         long height = 0;
         if (request instanceof PrivvalRequest.SignVote vote) {
@@ -303,7 +309,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
         return settings.maxHeight().isPresent() && height > settings.maxHeight().getAsLong()
                 ? Optional.of("height " + height + " is above max_height "
-                        + settings.maxHeight().getAsLong() + what)
+                        + settings.maxHeight().getAsLong())
                 : Optional.empty();
     }
 
