@@ -8,7 +8,7 @@ import java.util.HexFormat;
 public final class Sha256 {
     public static final int BYTES = 32;
 
-    /** Never updated. A copy takes far less time than a search among the providers. */
+    /** Gets no input and is only copied, which is much faster than searching the providers. */
     private static final MessageDigest EMPTY = find();
 
     private Sha256() {}
