@@ -10,6 +10,7 @@ import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.signing.Guesses;
+import io.raftkms.signer.member.signing.LinkReasons;
 import io.raftkms.signer.member.signing.LinkStatus;
 import io.raftkms.signer.member.signing.LinkStatus.LastAnswers;
 import io.raftkms.signer.member.threshold.ShareStatus.ShareFacts;
@@ -341,6 +342,8 @@ public record ClusterReport(
          * @param lastError why the last connection ended, null if nothing is wrong
          * @param roundTripMs round trip to the node, measured at the last connect; null if unknown
          * @param answers what became of the last votes and proposals; null if the member does not report it
+         * @param reasons the codes of {@code lastError} and of the requests that got no signature
+         * @param resolvedMs age of the last request, if it got no signature for a cause that has ended since; else null
          */
         public record Link(
                 String chainId,
@@ -351,7 +354,68 @@ public record ClusterReport(
                 String lastAsked,
                 String lastError,
                 Double roundTripMs,
-                Answers answers) {
+                Answers answers,
+                LinkReasons reasons,
+                Long resolvedMs) {
+            /** Older members and relays send no reasons, so these are read from their sentences. */
+            public Link {
+                if (reasons == null) {
+                    Answers said = answers == null ? new Answers(null, 0, 0, null, false, null) : answers;
+                    reasons = LinkReasons.ofOlder(
+                            lastError, lastAsked, said.failures(), said.failedMs(), said.refused(), said.reason());
+                }
+            }
+
+            /** As the holder of the link reports it. */
+            public Link(
+                    String chainId,
+                    String validator,
+                    String state,
+                    long sinceSeconds,
+                    long requests,
+                    String lastAsked,
+                    String lastError,
+                    Double roundTripMs,
+                    Answers answers,
+                    LinkReasons reasons) {
+                this(
+                        chainId,
+                        validator,
+                        state,
+                        sinceSeconds,
+                        requests,
+                        lastAsked,
+                        lastError,
+                        roundTripMs,
+                        answers,
+                        reasons,
+                        null);
+            }
+
+            /** As an older release reports it. */
+            public Link(
+                    String chainId,
+                    String validator,
+                    String state,
+                    long sinceSeconds,
+                    long requests,
+                    String lastAsked,
+                    String lastError,
+                    Double roundTripMs,
+                    Answers answers) {
+                this(
+                        chainId,
+                        validator,
+                        state,
+                        sinceSeconds,
+                        requests,
+                        lastAsked,
+                        lastError,
+                        roundTripMs,
+                        answers,
+                        null);
+            }
+
             public static List<Link> of(List<LinkStatus> links, Instant now) {
                 return links.stream().map(link -> of(link, now)).toList();
             }
@@ -378,7 +442,8 @@ public record ClusterReport(
                                         .map(millisSince)
                                         .orElse(null),
                                 failure.map(LastAnswers.Failure::refused).orElse(false),
-                                failure.map(LastAnswers.Failure::reason).orElse(null)));
+                                failure.map(LastAnswers.Failure::reason).orElse(null)),
+                        LinkReasons.of(link, now));
             }
 
             /** The same link, without failures whose cause has ended. */
@@ -392,7 +457,9 @@ public record ClusterReport(
                         lastAsked,
                         lastError,
                         roundTripMs,
-                        new Answers(answers.signedMs(), answers.late(), 0, null, false, null));
+                        new Answers(answers.signedMs(), answers.late(), 0, null, false, null),
+                        reasons.withoutFailures(),
+                        answers.failedMs());
             }
         }
 
