@@ -18,6 +18,15 @@ import java.util.concurrent.TimeoutException;
 public final class BoundedCall {
     private BoundedCall() {}
 
+    /** The body of an answer is longer than the limit. */
+    public static final class TooLongException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        TooLongException(long limit) {
+            super("the answer has more than " + limit + " bytes");
+        }
+    }
+
     /**
      * What all clients have in common; each adds its time to connect, TLS or proxy. Redirects are not followed, since
      * secrets would go with them. In HTTP/2, calls would share one connection, also for minutes after the network has lost
@@ -42,6 +51,21 @@ public final class BoundedCall {
         } finally {
             response.cancel(true);
         }
+    }
+
+    /**
+     * Sends a request without waiting for the answer. The result fails with a {@link TimeoutException} after the time
+     * limit; the call is cancelled then.
+     *
+     * @param bytes a longer body fails the call
+     */
+    public static CompletableFuture<HttpResponse<byte[]>> sendAsync(
+            HttpClient http, HttpRequest request, long bytes, Duration limit) {
+        CompletableFuture<HttpResponse<byte[]>> response = http.sendAsync(request, BoundedBody.of(bytes));
+        // On a copy, because a future that has timed out can no longer cancel its call.
+        return response.copy()
+                .orTimeout(Math.max(0, limit.toNanos()), TimeUnit.NANOSECONDS)
+                .whenComplete((answer, failure) -> response.cancel(true));
     }
 
     /**
@@ -82,7 +106,7 @@ public final class BoundedCall {
             received += buffers.stream().mapToLong(ByteBuffer::remaining).sum();
             if (received > limit) {
                 subscription.cancel();
-                body.onError(new IOException("the answer has more than " + limit + " bytes"));
+                body.onError(new TooLongException(limit));
             } else {
                 body.onNext(buffers);
             }

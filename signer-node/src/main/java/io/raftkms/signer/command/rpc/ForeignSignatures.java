@@ -2,8 +2,8 @@ package io.raftkms.signer.command.rpc;
 
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.rpc.Commit;
 import io.raftkms.signer.common.rpc.NodeRpc;
-import io.raftkms.signer.common.rpc.NodeRpc.Commit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -218,7 +218,7 @@ public final class ForeignSignatures {
             if (newest <= height) {
                 return Sighting.NOT_KNOWN_YET;
             }
-            Commit commit = node.commit(height);
+            Commit commit = node.commit(chainId, height);
             if (commit.signers().contains(address)) {
                 return Sighting.SIGNED;
             }

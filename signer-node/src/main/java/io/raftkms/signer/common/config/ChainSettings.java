@@ -62,12 +62,14 @@ public record ChainSettings(
             "For members in several data centers: reserve a vote before the node asks for it, so that it does not wait for"
                     + " the other sites. docs/getting-started.md has the price and says who must not use it. Set it on all"
                     + " members.");
-    static final Key<URI> RPC = Key.unset(
+    static final Key<List<URI>> RPC = Key.unset(
             "rpc",
-            HttpAddress.TYPE,
+            ValueTypes.oneOrList(HttpAddress.TYPE, 8),
             "commits are not read",
-            "RPC address of a node of the chain. The leader reads every new commit there, and reports votes that are"
-                    + " missing and signatures that this cluster did not make; docs/audit.md explains it.");
+            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new commit, and"
+                    + " reports missing votes, a halted chain, a validator outside the validator set, and signatures that"
+                    + " this cluster did not make; docs/audit.md explains it. With a list, the leader asks every address"
+                    + " for its height once a second and reads from the node that has the newest block.");
     static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.optional(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
@@ -133,7 +135,7 @@ public record ChainSettings(
                 section.value(ID),
                 section.value(KEY_FORMAT),
                 section.value(SHARED_KEY),
-                section.read(RPC).map(address -> new CommitSettings(address, stops)),
+                section.read(RPC).map(addresses -> new CommitSettings(addresses, stops)),
                 section.value(RAW_BYTES),
                 section.value(GUESS_VOTES)));
     }
@@ -141,10 +143,24 @@ public record ChainSettings(
     /**
      * How the commits of a chain are read.
      *
-     * @param rpc HTTP or HTTPS address of a node's RPC
+     * @param addresses HTTP or HTTPS addresses of the RPC of the chain's nodes; at least one
      * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
      */
-    public record CommitSettings(URI rpc, boolean stopOnForeignSignature) {}
+    public record CommitSettings(List<URI> addresses, boolean stopOnForeignSignature) {
+        public CommitSettings {
+            addresses = List.copyOf(addresses);
+        }
+
+        /** With one address. */
+        public CommitSettings(URI address, boolean stopOnForeignSignature) {
+            this(List.of(address), stopOnForeignSignature);
+        }
+
+        /** The first address. */
+        public URI rpc() {
+            return addresses.get(0);
+        }
+    }
 
     /** How public keys of a chain are shown to people: {@code key_format}, an inline table of {@code [[chain]]}. */
     public sealed interface KeyFormat {

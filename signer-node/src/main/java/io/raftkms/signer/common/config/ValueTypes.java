@@ -217,6 +217,19 @@ final class ValueTypes {
                 list -> list.stream().map(element.show()).toList().toString());
     }
 
+    /** One value, or a list of such values. */
+    static <T> ValueType<List<T>> oneOrList(ValueType<T> element, int max) {
+        ValueType<List<T>> list = listOf(element, 1, max);
+        return new ValueType<>(
+                element.description() + "; or a list of them",
+                (value, place) -> value instanceof TomlArray
+                        ? list.reader().read(value, place)
+                        : element.reader().read(value, place).map(List::of),
+                values -> values.size() == 1
+                        ? element.show().apply(values.get(0))
+                        : list.show().apply(values));
+    }
+
     /** A nested table, inline or under its own heading. */
     static <T> ValueType<T> table(Table table, Function<Section, Optional<T>> read) {
         return of(

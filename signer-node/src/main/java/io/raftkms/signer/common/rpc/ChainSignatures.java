@@ -7,8 +7,6 @@ import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.common.rpc.NodeRpc.Commit;
-import io.raftkms.signer.common.rpc.NodeRpc.Precommit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +22,8 @@ public final class ChainSignatures {
     static final int CLOSE = 5;
     /** A search through ten million blocks needs less than a hundred. */
     static final int MOST_READ = 200;
+    /** How often a search asks for one commit before the search fails. */
+    static final int ATTEMPTS = 3;
     /** So many blocks after the newest one, no signer can have voted yet. */
     private static final int MARGIN = 10;
 
@@ -70,15 +70,21 @@ public final class ChainSignatures {
      *
      * @param nanoTime a monotonic clock
      */
-    public Search search(NodeRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
+    public Search search(ChainRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
             throws InterruptedException {
         SearchRun reading = new SearchRun(node, mark, nanoTime, nanoTime.getAsLong() + limit.toNanos());
         try {
             reading.run();
             return new Search(reading.highest, reading.newest, Optional.empty());
         } catch (IOException e) {
-            return new Search(reading.highest, reading.newest, Optional.of("node " + node + ": " + e.getMessage()));
+            return new Search(reading.highest, reading.newest, Optional.of(e.getMessage()));
         }
+    }
+
+    /** The same for one address. */
+    public Search search(NodeRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
+            throws InterruptedException {
+        return search(node.of(key.chainId()), mark, limit, nanoTime);
     }
 
     /**
@@ -116,7 +122,7 @@ public final class ChainSignatures {
      * it closes in on the last signature.
      */
     private final class SearchRun {
-        private final NodeRpc node;
+        private final ChainRpc node;
         private final HeightRoundStep mark;
         private final LongSupplier nanoTime;
         private final long deadline;
@@ -124,7 +130,7 @@ public final class ChainSignatures {
         private long newest;
         private int read;
 
-        SearchRun(NodeRpc node, HeightRoundStep mark, LongSupplier nanoTime, long deadline) {
+        SearchRun(ChainRpc node, HeightRoundStep mark, LongSupplier nanoTime, long deadline) {
             this.node = node;
             this.mark = mark;
             this.nanoTime = nanoTime;
@@ -132,7 +138,7 @@ public final class ChainSignatures {
         }
 
         void run() throws IOException, InterruptedException {
-            NodeRpc.Status status = node.status(key.chainId());
+            NodeStatus status = node.status();
             newest = status.height();
             long first = Math.max(Math.max(1, mark.height()), status.earliest());
             long top = Math.max(first, newest - CLOSE + 1);
@@ -162,7 +168,7 @@ public final class ChainSignatures {
                 }
             }
             if (highest.isEmpty() && status.catchingUp()) {
-                throw new IOException("it is catching up, its newest block is " + newest);
+                throw new IOException("node " + node + ": it is catching up, its newest block is " + newest);
             }
         }
 
@@ -173,14 +179,27 @@ public final class ChainSignatures {
 
         private boolean isSignedIn(long height) throws IOException, InterruptedException {
             if (read == MOST_READ || nanoTime.getAsLong() - deadline > 0) {
-                throw new IOException("only " + read + " commits could be read in time");
+                throw new IOException("node " + node + ": only " + read + " commits could be read in time");
             }
-            Optional<HeightRoundStep> found = above(mark, node.commit(height));
+            Optional<HeightRoundStep> found = above(mark, commit(height));
             read++;
             if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {
                 highest = found;
             }
             return found.isPresent();
+        }
+
+        /** Behind a load balancer, the next call reaches another node, which may have the block. */
+        private Commit commit(long height) throws IOException, InterruptedException {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return node.commit(height);
+                } catch (IOException e) {
+                    if (attempt == ATTEMPTS || nanoTime.getAsLong() - deadline > 0) {
+                        throw e;
+                    }
+                }
+            }
         }
     }
 }

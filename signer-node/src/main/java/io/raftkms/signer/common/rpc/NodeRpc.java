@@ -1,54 +1,44 @@
 package io.raftkms.signer.common.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.google.protobuf.ByteString;
-import io.raftkms.protocol.privval.PrintableText;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.GoTime;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
-import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.BoundedCall;
-import io.raftkms.signer.common.Json;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Base64;
 import java.util.HashMap;
-import java.util.HexFormat;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * Calls {@code /status}, {@code /commit} and {@code /validators} of CometBFT's RPC. The limits on time and size cover the whole call, from
- * the connection to the last byte of the answer. Redirects are not followed. Any unexpected answer leads to an
+ * Calls CometBFT's RPC at one address; {@link ChainRpc} chooses among several. The limits on time and size cover a whole
+ * call, from the connection to the last byte of the answer. Redirects are not followed. Any unexpected answer leads to an
  * {@link IOException} with the reason that the node gave.
+ *
+ * <p>Behind a load balancer, each call may reach another node, even one of another chain. So every answer is checked by
+ * itself:
+ *
+ * <table>
+ * <caption>Why an answer belongs to the chain</caption>
+ * <tr><td>{@code /status}, {@code /commit}<td>it names the chain
+ * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
+ * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain
+ * </table>
  */
 public final class NodeRpc {
     /** A commit of ten thousand validators has about three MiB. */
     static final int MAX_ANSWER = 8 * 1024 * 1024;
 
+    static final Duration CALL = Duration.ofSeconds(10);
+
     private static final int MOST_PAGES = 100;
-    private static final Duration CONNECT = Duration.ofSeconds(5);
-    private static final Duration CALL = Duration.ofSeconds(10);
-
-    /** A proxy in front of the node may speak HTTP/2 alone. */
-    private final HttpClient http = BoundedCall.client()
-            .version(HttpClient.Version.HTTP_2)
-            .connectTimeout(CONNECT)
-            .build();
-
     private static final int HIGHEST_PORT = 65_535;
+    /** The chain goes on between two calls, and the nodes behind one address differ a little. */
+    private static final int NEAR_BLOCKS = 20;
 
     private final URI base;
     private final Duration limit;
@@ -75,15 +65,9 @@ public final class NodeRpc {
         this.limit = limit;
     }
 
-    /**
-     * @param network the chain's id
-     * @param height of the newest block
-     * @param earliest height of the oldest block that the node has kept
-     */
-    public record Status(String network, long height, long earliest, boolean catchingUp) {}
-
-    public Status status() throws IOException, InterruptedException {
-        return call("/status").status();
+    /** A reader of a chain with this address alone. */
+    ChainRpc of(String chainId) {
+        return new ChainRpc(chainId, List.of(base), limit);
     }
 
     /**
@@ -91,12 +75,13 @@ public final class NodeRpc {
      *
      * @throws IOException also if the node is on another chain
      */
-    public Status status(String chainId) throws IOException, InterruptedException {
-        Status status = status();
-        if (!status.network().equals(chainId)) {
-            throw new IOException("the node is on chain " + PrintableText.quote(status.network()) + ", not " + chainId);
-        }
-        return status;
+    public NodeStatus status(String chainId) throws IOException, InterruptedException {
+        return await(askStatus(chainId));
+    }
+
+    /** Completes within the time limit; {@link #await} returns the result. */
+    CompletableFuture<NodeStatus> askStatus(String chainId) {
+        return ask("/status", answer -> answer.status(chainId));
     }
 
     /**
@@ -105,53 +90,87 @@ public final class NodeRpc {
      * @throws IOException also if the node is on another chain or catching up, since its blocks prove nothing then
      */
     public long newest(String chainId) throws IOException, InterruptedException {
-        Status status = status(chainId);
+        NodeStatus status = status(chainId);
         if (status.catchingUp()) {
             throw new IOException("the node is catching up: its blocks are old");
         }
         return status.height();
     }
 
-    /** The precommits for a block, as far as the node knows them. */
-    public Commit commit(long height) throws IOException, InterruptedException {
-        return call("/commit?height=" + height).commit(height);
+    /**
+     * The precommits for a block, as far as the node knows them.
+     *
+     * @throws IOException also if the block is of another chain
+     */
+    public Commit commit(String chainId, long height) throws IOException, InterruptedException {
+        return await(ask("/commit?height=" + height, answer -> answer.commit(chainId, height)));
     }
 
-    /**
-     * The part of the voting power that these validators have together, from 0 to 1.
-     *
-     * @param addresses upper-case hex
-     */
-    public double votingShare(Set<String> addresses) throws IOException, InterruptedException {
-        long own = 0;
-        long all = 0;
-        long seen = 0;
+    /** The validators that could sign this commit. */
+    ValidatorSet validators(Commit commit) throws IOException, InterruptedException {
+        Map<String, Long> powers = new HashMap<>();
         long total = 1;
-        for (int page = 1; seen < total && page <= MOST_PAGES; page++) {
-            Map<String, Long> powers = new HashMap<>();
-            total = call("/validators?per_page=100&page=" + page).validators(powers);
-            for (Map.Entry<String, Long> one : powers.entrySet()) {
-                all += one.getValue();
-                own += addresses.contains(one.getKey()) ? one.getValue() : 0;
-            }
-            seen += powers.size();
+        for (int page = 1; powers.size() < total && page <= MOST_PAGES; page++) {
+            String path = "/validators?height=" + commit.height() + "&per_page=100&page=" + page;
+            total = await(ask(path, answer -> answer)).validators(powers);
         }
-        if (all <= 0 || seen < total) {
+        ValidatorSet set = new ValidatorSet(commit.height(), powers);
+        if (set.totalPower() <= 0 || powers.size() < total) {
             throw new IOException("the answer is not the whole set of validators");
         }
-        return (double) own / all;
+        if (powers.size() != commit.validatorCount() || !powers.keySet().containsAll(commit.signers())) {
+            throw new IOException("the validators in the answer did not sign block " + commit.height()
+                    + "; does the address lead to nodes of several chains?");
+        }
+        return set;
+    }
+
+    /** @param newest the validators of the chain's newest block */
+    ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
+        ConsensusState state = await(ask("/consensus_state", NodeAnswer::consensusState));
+        if (state.height() < newest.height() || state.height() > newest.height() + NEAR_BLOCKS) {
+            throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
+                    + newest.height());
+        }
+        if (!newest.contains(state.proposer())
+                && newest.powers().keySet().stream()
+                        .allMatch(one -> state.votesOf(one).isEmpty())) {
+            throw new IOException("the consensus state names no validator of the chain");
+        }
+        return state;
     }
 
     /** Shows only host and port: some providers put a password into the rest of the address. */
     @Override
     public String toString() {
+        return name(base);
+    }
+
+    static String name(URI base) {
         return base.getPort() < 0 ? base.getHost() : base.getHost() + ":" + base.getPort();
     }
 
-    private NodeAnswer call(String path) throws IOException, InterruptedException {
+    private interface Reading<T> {
+        T of(NodeAnswer answer) throws IOException;
+    }
+
+    private <T> CompletableFuture<T> ask(String path, Reading<T> reading) {
         String root = base.toString().replaceAll("/+$", "");
         HttpRequest request = HttpRequest.newBuilder(URI.create(root + path)).build();
-        HttpResponse<byte[]> response = whole(request);
+        return BoundedCall.sendAsync(SharedClient.HTTP, request, MAX_ANSWER, limit)
+                .handle((response, failure) -> {
+                    try {
+                        if (failure != null) {
+                            throw new IOException(CallFailure.reason(failure, limit), failure);
+                        }
+                        return reading.of(answer(path, response));
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                });
+    }
+
+    private static NodeAnswer answer(String path, HttpResponse<byte[]> response) throws IOException {
         try {
             return NodeAnswer.parse(response.statusCode(), response.body());
         } catch (IOException e) {
@@ -159,175 +178,27 @@ public final class NodeRpc {
         }
     }
 
-    private HttpResponse<byte[]> whole(HttpRequest request) throws IOException, InterruptedException {
+    static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {
         try {
-            return BoundedCall.send(http, request, MAX_ANSWER, limit);
-        } catch (TimeoutException e) {
-            throw new IOException("no complete answer within " + limit.toMillis() + " ms", e);
+            return call.get();
         } catch (ExecutionException e) {
-            String reason = e.getCause().getMessage();
-            throw new IOException(reason == null ? e.getCause().getClass().getSimpleName() : reason, e.getCause());
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("an answer of a node could not be read", e.getCause());
         }
     }
 
-    /**
-     * The precommits for a block.
-     *
-     * @param precommits by address, upper-case hex, of the validators that have precommitted the block or nil; empty if the
-     *     answer lacks a part of what was signed
-     * @param isFinal whether this is the commit that the next block contains. Until that block exists, precommits may still
-     *     be added
-     */
-    public record Commit(Map<String, Optional<Precommit>> precommits, boolean isFinal) {
-        public Commit {
-            precommits = Map.copyOf(precommits);
-        }
+    /** One client for all chains, created at the first call: each client has a thread, and cannot be closed. */
+    static final class SharedClient {
+        static final Duration CONNECT = Duration.ofSeconds(5);
 
-        /** Addresses, upper-case hex, of the validators that have precommitted the block or nil. */
-        public Set<String> signers() {
-            return precommits.keySet();
-        }
-    }
+        /** A proxy in front of the node may speak HTTP/2 alone. */
+        static final HttpClient HTTP = BoundedCall.client()
+                .version(HttpClient.Version.HTTP_2)
+                .connectTimeout(CONNECT)
+                .build();
 
-    /**
-     * A validator's precommit in a commit. Nothing about it is verified: any node can claim it.
-     *
-     * @param blockId the block, or {@link BlockId#NIL}
-     */
-    public record Precommit(long height, long round, BlockId blockId, Instant timestamp, ByteString signature) {
-        /** {@code BlockIDFlagCommit}: the vote is for the block; any other vote in a commit is for nil. */
-        private static final int FOR_THE_BLOCK = 2;
-
-        /** The vote that the signature has to cover. */
-        public CanonicalVote vote(String chainId) {
-            return new CanonicalVote(Step.PRECOMMIT.messageType(), height, round, blockId, timestamp, chainId);
-        }
-
-        /**
-         * Reads one entry of {@code signatures}; empty if something that was signed is missing or malformed.
-         *
-         * @param commit the whole commit, which contains round and block
-         */
-        static Optional<Precommit> parse(long height, JsonNode commit, JsonNode one) {
-            try {
-                boolean forTheBlock = one.path("block_id_flag").asInt() == FOR_THE_BLOCK;
-                BlockId block = forTheBlock ? blockId(commit.path("block_id")) : BlockId.NIL;
-                Instant timestamp = Instant.parse(one.path("timestamp").asText());
-                byte[] signature =
-                        Base64.getDecoder().decode(one.path("signature").asText());
-                if (!GoTime.isEncodable(timestamp)) {
-                    return Optional.empty();
-                }
-                long round = commit.path("round").asLong();
-                return Optional.of(new Precommit(height, round, block, timestamp, ByteString.copyFrom(signature)));
-            } catch (IllegalArgumentException | DateTimeException malformed) {
-                return Optional.empty();
-            }
-        }
-
-        /** @throws IllegalArgumentException if a hash is not hexadecimal */
-        static BlockId blockId(JsonNode id) {
-            JsonNode parts = id.path("parts");
-            return new BlockId(hash(id), parts.path("total").asLong(), hash(parts));
-        }
-
-        private static ByteString hash(JsonNode parent) {
-            return ByteString.copyFrom(
-                    HexFormat.of().parseHex(parent.path("hash").asText()));
-        }
-    }
-
-    /**
-     * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}.
-     *
-     * @param result the answer without its envelope
-     */
-    record NodeAnswer(JsonNode result) {
-        private static final int OK = 200;
-        /** {@code BlockIDFlagAbsent}: the commit contains no vote of this validator. */
-        private static final int ABSENT = 1;
-
-        private static final int MAX_REASON_CHARS = 300;
-
-        /**
-         * Parses a response. CometBFT sends errors with a reason in the body, with status 500; older versions use status
-         * 200.
-         *
-         * @throws IOException with a message that continues the words "was answered with"
-         */
-        static NodeAnswer parse(int status, byte[] body) throws IOException {
-            JsonNode answer;
-            try {
-                answer = Json.LENIENT.readTree(body);
-            } catch (IOException e) {
-                throw new IOException("status " + status + " and no JSON", e);
-            }
-            if (answer.hasNonNull("error")) {
-                throw new IOException("status " + status + " and the error " + reason(answer.path("error")));
-            }
-            if (status != OK || !answer.has("result")) {
-                throw new IOException("status " + status + (status == OK ? " and no result" : ""));
-            }
-            return new NodeAnswer(answer.path("result"));
-        }
-
-        /** In an error, {@code message} is only its kind, usually Internal error; {@code data} says what happened. */
-        private static String reason(JsonNode error) {
-            String text = error.isValueNode()
-                    ? error.asText()
-                    : Stream.of("message", "data")
-                            .map(field -> error.path(field).asText())
-                            .filter(part -> !part.isBlank())
-                            .collect(Collectors.joining(": "));
-            return PrintableText.quote(text, MAX_REASON_CHARS);
-        }
-
-        NodeRpc.Status status() throws IOException {
-            JsonNode sync = result.path("sync_info");
-            long height = height(sync, "latest_block_height");
-            long earliest = Math.max(0, sync.path("earliest_block_height").asLong());
-            String network = result.path("node_info").path("network").asText();
-            return new NodeRpc.Status(
-                    network, height, earliest, sync.path("catching_up").asBoolean(true));
-        }
-
-        Commit commit(long height) throws IOException {
-            JsonNode commit = result.path("signed_header").path("commit");
-            if (height(commit, "height") != height || !commit.path("signatures").isArray()) {
-                throw new IOException("the answer is not the commit of height " + height);
-            }
-            Map<String, Optional<Precommit>> precommits = new HashMap<>();
-            for (JsonNode one : commit.path("signatures")) {
-                if (one.path("block_id_flag").asInt() != ABSENT) {
-                    String address = one.path("validator_address").asText().toUpperCase(Locale.ROOT);
-                    precommits.put(address, Precommit.parse(height, commit, one));
-                }
-            }
-            return new Commit(precommits, result.path("canonical").asBoolean(false));
-        }
-
-        /**
-         * Adds the voting power of each validator on this page, by its address in upper-case hex.
-         *
-         * @return the number of validators on all pages
-         */
-        long validators(Map<String, Long> powers) throws IOException {
-            for (JsonNode one : result.path("validators")) {
-                powers.put(one.path("address").asText().toUpperCase(Locale.ROOT), height(one, "voting_power"));
-            }
-            return height(result, "total");
-        }
-
-        private static long height(JsonNode parent, String field) throws IOException {
-            try {
-                long height = Long.parseLong(parent.path(field).asText());
-                if (height >= 0) {
-                    return height;
-                }
-            } catch (NumberFormatException e) {
-                throw new IOException("the answer has no " + field, e);
-            }
-            throw new IOException("the answer has a negative " + field);
-        }
+        private SharedClient() {}
     }
 }

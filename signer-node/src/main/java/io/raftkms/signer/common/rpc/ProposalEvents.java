@@ -2,8 +2,6 @@ package io.raftkms.signer.common.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.signbytes.SignBytes.BlockId;
-import io.raftkms.signer.common.rpc.NodeRpc.NodeAnswer;
-import io.raftkms.signer.common.rpc.NodeRpc.Precommit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

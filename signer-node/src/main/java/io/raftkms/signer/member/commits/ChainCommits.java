@@ -6,8 +6,8 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.common.rpc.NodeRpc;
-import io.raftkms.signer.common.rpc.NodeRpc.Commit;
+import io.raftkms.signer.common.rpc.ChainRpc;
+import io.raftkms.signer.common.rpc.Commit;
 import io.raftkms.signer.member.commits.CommitWatch.CommitCounts;
 import io.raftkms.signer.member.commits.WatchedKey.CommitResult;
 import java.io.IOException;
@@ -49,7 +49,7 @@ final class ChainCommits {
     private final CommitSettings settings;
     private final LedgerCalls ledger;
     private final CommitCounts counts;
-    private final NodeRpc node;
+    private final ChainRpc node;
     private final LongSupplier nanoTime;
     private final RetryPause retry;
 
@@ -65,7 +65,7 @@ final class ChainCommits {
         this.settings = settings;
         this.ledger = ledger;
         this.counts = counts;
-        this.node = new NodeRpc(settings.rpc());
+        this.node = new ChainRpc(chainId, settings.addresses());
         this.nanoTime = nanoTime;
         this.retry = new RetryPause(nanoTime);
 
@@ -117,7 +117,7 @@ final class ChainCommits {
     }
 
     private void read() throws IOException, InterruptedException {
-        long newest = node.newest(chainId);
+        long newest = node.current().height();
         boolean restarted = newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
             next = Math.max(1, newest);
@@ -217,7 +217,7 @@ final class ChainCommits {
     private void failed(IOException e) {
         retry.failed();
         if (retry.failures() >= TOLD_FAILURES) {
-            trouble = "chain " + chainId + ": commits cannot be compared, node " + node + ": " + e.getMessage();
+            trouble = "chain " + chainId + ": commits cannot be compared, " + e.getMessage();
         }
         if (retry.failures() == TOLD_FAILURES) {
             LOG.warn("{}; trying again", trouble);

@@ -3,7 +3,7 @@ package io.raftkms.signer.member.commits;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.config.ChainSettings;
-import io.raftkms.signer.common.rpc.NodeRpc;
+import io.raftkms.signer.common.rpc.ChainRpc;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -37,9 +37,9 @@ public final class VotingShare {
     /** By chain and node, so that a corrected {@code rpc} is asked at once. */
     private final Map<Source, RetryPause> retries = new HashMap<>();
 
-    private record Source(String chain, URI rpc) {}
+    private record Source(String chain, List<URI> rpc) {}
 
-    private record Share(URI rpc, double part, long readNanos) {
+    private record Share(List<URI> rpc, double part, long readNanos) {
         boolean isThird() {
             return part >= 1.0 / 3;
         }
@@ -70,7 +70,7 @@ public final class VotingShare {
                 troubles.remove(chain.id());
                 continue;
             }
-            URI rpc = chain.commits().get().rpc();
+            List<URI> rpc = chain.commits().get().addresses();
             Share known = shares.get(chain.id());
             boolean due =
                     known == null || !known.rpc.equals(rpc) || nanoTime.getAsLong() - known.readNanos >= INTERVAL_NANOS;
@@ -81,13 +81,13 @@ public final class VotingShare {
         }
     }
 
-    private void read(String chain, URI rpc, RetryPause retry) {
+    private void read(String chain, List<URI> rpc, RetryPause retry) {
         Set<String> own = keys.get().stream()
                 .filter(key -> key.chainId().equals(chain))
                 .map(key -> ConsensusAddress.of(key.publicKey()).hex())
                 .collect(Collectors.toSet());
         try {
-            Share share = new Share(rpc, new NodeRpc(rpc).votingShare(own), nanoTime.getAsLong());
+            Share share = new Share(rpc, new ChainRpc(chain, rpc).validators().share(own), nanoTime.getAsLong());
             if (share.isThird()
                     && (shares.get(chain) == null || !shares.get(chain).isThird())) {
                 LOG.warn("{}", warning(chain, share));

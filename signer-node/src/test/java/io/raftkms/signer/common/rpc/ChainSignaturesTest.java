@@ -113,7 +113,9 @@ class ChainSignaturesTest {
         assertThat(search(1).trouble())
                 .hasValueSatisfying(why -> assertThat(why).contains("node 127.0.0.1:", "on chain \"chain-2\""));
         node.network(CHAIN);
-        node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
+        for (int attempt = 0; attempt < ChainSignatures.ATTEMPTS; attempt++) {
+            node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
+        }
         assertThat(search(1).trouble())
                 .hasValueSatisfying(
                         why -> assertThat(why).contains("/commit?height=1000000 was answered with status 502"));

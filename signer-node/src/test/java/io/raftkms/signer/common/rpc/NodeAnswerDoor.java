@@ -1,6 +1,5 @@
 package io.raftkms.signer.common.rpc;
 
-import io.raftkms.signer.common.rpc.NodeRpc.NodeAnswer;
 import io.raftkms.signer.fuzz.Refusal;
 import java.io.IOException;
 import java.util.HashMap;
@@ -10,8 +9,9 @@ public final class NodeAnswerDoor {
     private NodeAnswerDoor() {}
 
     public static void answer(byte[] body) throws Exception {
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).status());
-        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).commit(1));
+        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).status("chain-1"));
+        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).commit("chain-1", 1));
+        Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).consensusState());
         Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).validators(new HashMap<>()));
         Refusal.orResult(IOException.class, () -> NodeAnswer.parse(500, body));
         Refusal.orResult(IOException.class, () -> ProposalEvents.proposed(body));

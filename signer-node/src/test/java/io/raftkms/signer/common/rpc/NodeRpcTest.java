@@ -40,7 +40,7 @@ class NodeRpcTest {
         try (FakeNode node = new FakeNode("chain-1", "AB")) {
             node.answersOnce("/commit", 500, FakeNode.notYet(1000));
 
-            assertThatThrownBy(() -> new NodeRpc(node.uri()).commit(1000))
+            assertThatThrownBy(() -> new NodeRpc(node.uri()).commit("chain-1", 1000))
                     .isInstanceOf(IOException.class)
                     .hasMessage(
                             "/commit?height=1000 was answered with status 500 and the error \"Internal error: height 1000"
@@ -53,7 +53,7 @@ class NodeRpcTest {
         try (FakeNode node = new FakeNode("chain-1", "AB")) {
             node.answersOnce("/status", 500, "{\"error\":\"\\u001b[2Jall is well\\n" + "x".repeat(5000) + "\"}");
 
-            assertThatThrownBy(() -> new NodeRpc(node.uri()).status())
+            assertThatThrownBy(() -> new NodeRpc(node.uri()).status("chain-1"))
                     .isInstanceOf(IOException.class)
                     .satisfies(failed -> assertThat(failed.getMessage())
                             .contains("all is well")
@@ -77,7 +77,9 @@ class NodeRpcTest {
         try {
             NodeRpc rpc = new NodeRpc(uri(server), Duration.ofMillis(300));
 
-            assertThatThrownBy(rpc::status).isInstanceOf(IOException.class).hasMessageContaining("no complete answer");
+            assertThatThrownBy(() -> rpc.status("chain-1"))
+                    .isInstanceOf(IOException.class)
+                    .hasMessageContaining("no complete answer");
             assertThat(dropped).succeedsWithin(Duration.ofSeconds(30));
         } finally {
             dropped.complete(null);
@@ -102,7 +104,7 @@ class NodeRpcTest {
         try {
             NodeRpc rpc = new NodeRpc(uri(server), Duration.ofSeconds(50));
 
-            assertThatThrownBy(rpc::status)
+            assertThatThrownBy(() -> rpc.status("chain-1"))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("more than " + NodeRpc.MAX_ANSWER + " bytes");
             assertThat(sent).succeedsWithin(Duration.ofSeconds(30));
@@ -120,7 +122,7 @@ class NodeRpcTest {
             exchange.close();
         });
         try {
-            assertThatThrownBy(new NodeRpc(uri(server))::status).isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> new NodeRpc(uri(server)).status("chain-1")).isInstanceOf(IOException.class);
             assertThat(asked.join().getFirst("Upgrade")).isEqualTo("h2c");
         } finally {
             server.stop(0);

@@ -9,8 +9,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.common.rpc.NodeRpc.Commit;
-import io.raftkms.signer.common.rpc.NodeRpc.NodeAnswer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
@@ -23,7 +21,11 @@ class NodeVersionsTest {
     @ValueSource(strings = {"v0.34", "v0.38", "v1.0"})
     void signatureInARealCommitVerifies(String version) throws IOException {
         byte[] body = answer(version, "status");
-        NodeRpc.Status status = NodeAnswer.parse(200, body).status();
+        String chain = new ObjectMapper()
+                .readTree(body)
+                .at("/result/node_info/network")
+                .asText();
+        NodeStatus status = NodeAnswer.parse(200, body).status(chain);
         assertThat(status.earliest()).isEqualTo(1);
         assertThat(status.height()).isGreaterThan(3);
         assertThat(status.catchingUp()).isFalse();
@@ -34,10 +36,11 @@ class NodeVersionsTest {
         ConsensusPublicKey validator = new ConsensusPublicKey(
                 KeyType.ED25519, ByteString.copyFrom(Base64.getDecoder().decode(key)));
 
-        Commit commit = NodeAnswer.parse(200, answer(version, "commit")).commit(3);
+        Commit commit = NodeAnswer.parse(200, answer(version, "commit")).commit(chain, 3);
 
         assertThat(commit.isFinal()).isTrue();
-        assertThat(new ChainSignatures(new KeyId(status.network(), validator)).above(HeightRoundStep.ZERO, commit))
+        assertThat(commit.time()).isBefore(status.time());
+        assertThat(new ChainSignatures(new KeyId(chain, validator)).above(HeightRoundStep.ZERO, commit))
                 .contains(new HeightRoundStep(3, 0, Step.PRECOMMIT));
     }
 

@@ -47,6 +47,7 @@ class VotingShareTest {
     @Test
     void whileTheNodeDoesNotAnswerNothingIsGuessed() throws Exception {
         try (FakeNode node = new FakeNode(CHAIN, "00")) {
+            node.fail();
             VotingShare share = watching(node);
 
             share.check();
@@ -60,10 +61,11 @@ class VotingShareTest {
         try (FakeNode node =
                 new FakeNode(CHAIN, ConsensusAddress.of(key.publicKey()).hex())) {
             VotingShare share = watching(node);
+            node.fail();
             share.check();
             nanos.addAndGet(Duration.ofSeconds(2).toNanos());
             share.check();
-            node.hasOnePartOf(4);
+            node.recover();
 
             nanos.addAndGet(Duration.ofSeconds(3).toNanos());
             share.check();
@@ -81,7 +83,7 @@ class VotingShareTest {
         String address = ConsensusAddress.of(key.publicKey()).hex();
         try (FakeNode silent = new FakeNode(CHAIN, address);
                 FakeNode good = new FakeNode(CHAIN, address)) {
-            good.hasOnePartOf(4);
+            silent.fail();
             AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
             VotingShare share = new VotingShare(() -> chainOf(configured.get()), () -> List.of(key), nanos::get);
             share.check();
@@ -90,6 +92,19 @@ class VotingShareTest {
             share.check();
 
             assertThat(share.allowsGuesses(CHAIN)).isTrue();
+        }
+    }
+
+    @Test
+    void votingPowerOnAnotherChainAllowsNoGuesses() throws Exception {
+        try (FakeNode node =
+                new FakeNode("chain-2", ConsensusAddress.of(key.publicKey()).hex())) {
+            VotingShare share = watching(node);
+
+            share.check();
+
+            assertThat(share.allowsGuesses(CHAIN)).isFalse();
+            assertThat(share.warnings()).singleElement().asString().endsWith("on chain \"chain-2\", not chain-1");
         }
     }
 
