@@ -37,13 +37,13 @@ class UpgradeLifecycle {
     @BeforeAll
     static void build() throws Exception {
         older = VALIDATOR.program();
-        newer = OtherBuild.thatKnowsVersion(4, older, VALIDATOR.directory().resolve("newer"));
+        newer = OtherBuild.thatKnowsVersion(5, older, VALIDATOR.directory().resolve("newer"));
     }
 
     @BeforeEach
     void aClusterRuns() throws Exception {
         cluster = VALIDATOR.shared(VALIDATOR::running);
-        finalizeUpgrade(3);
+        finalizeUpgrade(4);
     }
 
     @Test
@@ -54,17 +54,17 @@ class UpgradeLifecycle {
             restart(a, newer);
             cluster.transferTo(a);
             load.awaitMore(10);
-            assertRefused(a, "member b knows only up to version 3", "member c knows only up to version 3");
+            assertRefused(a, "member b knows only up to version 4", "member c knows only up to version 4");
             cluster.transferTo(cluster.member("b"));
             load.awaitMore(10);
-            assertRefused(cluster.member("b"), "the leader knows only up to version 3");
+            assertRefused(cluster.member("b"), "the leader knows only up to version 4");
             restart(a, older);
             load.awaitMore(10);
 
             for (Member member : cluster.members()) {
                 restart(member, newer);
             }
-            finalizeUpgrade(4);
+            finalizeUpgrade(5);
             load.awaitMore(10);
             assertThat(load.unsigned()).as("requests without a signature").isEmpty();
 
@@ -74,7 +74,7 @@ class UpgradeLifecycle {
             back.become(older);
             back.start();
             assertThat(back.process().awaitExit(LIMIT)).as("exit code of c").isEqualTo(UNKNOWN_ENTRY);
-            assertThat(back.process().logTail(40)).contains("RK-2402", "entries of version 1 to 3 are known, not 4");
+            assertThat(back.process().logTail(40)).contains("RK-2402", "entries of version 1 to 4 are known, not 5");
             load.awaitMore(5);
             back.become(newer);
             back.start();
@@ -88,7 +88,7 @@ class UpgradeLifecycle {
     @Order(2)
     void memberOfAnOlderBuildIsNotTakenInAfterwards() throws Exception {
         allAreNewer();
-        finalizeUpgrade(4);
+        finalizeUpgrade(5);
         Newcomer newcomer = Newcomer.make(VALIDATOR, cluster, "d", "add");
         Member joiner = newcomer.member();
         joiner.become(older);
@@ -97,7 +97,7 @@ class UpgradeLifecycle {
 
         Program.Outcome refused = decided(newcomer);
         assertThat(refused.exitCode()).isEqualTo(REFUSED);
-        assertThat(refused.errors()).contains("RK-2708", "log entries have version 4", "knows only up to version 3");
+        assertThat(refused.errors()).contains("RK-2708", "log entries have version 5", "knows only up to version 4");
         assertThat(joiner.isAlive()).isTrue();
 
         joiner.stop();
@@ -145,7 +145,7 @@ class UpgradeLifecycle {
     /** The version may be that one already, or a later one after the other case. */
     private static void finalizeUpgrade(int version) {
         Program.Outcome done = cluster.onLeader(outcome -> outcome.exitCode() == 0, "cluster", "finalize-upgrade");
-        assertThat(done.output()).containsPattern("version [" + version + "-4]");
+        assertThat(done.output()).containsPattern("version [" + version + "-5]");
     }
 
     private static void restart(Member member, Program build) throws Exception {

@@ -23,7 +23,7 @@ final class RuleVariants {
     static final List<Edit> SECOND_VERSION = List.of(new Edit(
             RULE,
             "state.map(key -> decide(key, request))",
-            "state.map(key -> version > 2 && request.at().height() - key.mark().height() > "
+            "state.map(key -> version > 3 && request.at().height() - key.mark().height() > "
                     + DifferentRules.NARROW
                     + " ? refuse(RefusalReason.BEYOND_JUMP_LIMIT, key) : decide(key, request))"));
 
@@ -91,7 +91,7 @@ final class RuleVariants {
     private static List<Edit> reserveFirst() {
         return List.of(
                 new Edit(RULE, "Optional<Reservation> stored = key.recent().at(request.at());", """
-                        if (request.at().compareTo(key.mark()) > 0 && !beyondJumpLimit(key, request)) {
+                        if (request.at().compareTo(key.mark()) > 0 && !beyondJumpLimit(key, request.at().height())) {
                             return new Decision.Reserve(request);
                         }
                         Optional<Reservation> stored = key.recent().at(request.at());"""),
@@ -111,6 +111,6 @@ final class RuleVariants {
 
     /** Changes the rule of {@link #SECOND_VERSION}. */
     private static Edit versionIgnored() {
-        return new Edit(RULE, "version > 2 &&", "version > 3 &&");
+        return new Edit(RULE, "version > 3 &&", "version > 4 &&");
     }
 }

@@ -10,7 +10,7 @@ import java.util.List;
  * member.
  */
 public sealed interface Answer {
-    /** Answers {@link Command.Noop}. */
+    /** Answers {@link Command.Noop} and {@link Command.Distrust}. */
     record Done() implements Answer {}
 
     /** Answers {@link Command.Reserve}. */
@@ -66,6 +66,9 @@ public sealed interface Answer {
      * @param already true if the key was already sealed, so nothing changed
      */
     record Sealed(HeightRoundStep at, boolean already) implements Answer {}
+
+    /** Answers {@link Command.Confirm}. */
+    record Confirmed(HeightRoundStep mark) implements Answer {}
 
     /** Answers {@link Command.Unseal}. */
     record Unsealed(HeightRoundStep mark) implements Answer {}

@@ -51,8 +51,8 @@ public sealed interface Command {
     /**
      * Asks for the right to sign.
      *
-     * @param connection identifies the node's connection over which the request came, for marks that are in {@link
-     *     Doubt}; 0 if it is not known
+     * @param connection identifies the node's connection over which the request came, for {@link
+     *     io.raftkms.consensus.rule.NodeEvidence}; 0 if it is not known, or if the request must not count as evidence
      */
     record Reserve(KeyId key, Reservation reservation, long connection) implements OnKey {
         public Reserve {
@@ -157,6 +157,41 @@ public sealed interface Command {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(to, "to");
             Lowering.requireReason(reason);
+        }
+    }
+
+    /**
+     * Reports that the chain has committed a height at or above everything that another signer can have signed before
+     * the named entry. Confirms an unconfirmed mark, or a jump. The leader has read this from the chain; neither its clock
+     * nor the chain is known to the ledger.
+     *
+     * @param since names what is confirmed, as {@link io.raftkms.consensus.rule.KeyState#awaitsConfirmation} gave it before
+     *     the chain was read
+     * @param height the committed height, from 1
+     */
+    record Confirm(KeyId key, long since, long height) implements OnKey {
+        public Confirm {
+            Objects.requireNonNull(key, "key");
+            if (since < 0 || height < 1) {
+                throw new IllegalArgumentException("a confirmation names a log index and a height of 1 or more");
+            }
+        }
+
+        @Override
+        public int firstVersion() {
+            return KnownVersions.firstWithConfirmations();
+        }
+    }
+
+    /** Makes a mark unconfirmed without moving it, because the ledger may be an old copy. */
+    record Distrust(KeyId key) implements OnKey {
+        public Distrust {
+            Objects.requireNonNull(key, "key");
+        }
+
+        @Override
+        public int firstVersion() {
+            return KnownVersions.firstWithConfirmations();
         }
     }
 

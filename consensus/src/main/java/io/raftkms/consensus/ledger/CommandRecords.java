@@ -1,5 +1,7 @@
 package io.raftkms.consensus.ledger;
 
+import io.raftkms.consensus.ledger.wire.ConfirmRecord;
+import io.raftkms.consensus.ledger.wire.DistrustRecord;
 import io.raftkms.consensus.ledger.wire.EnrolRecord;
 import io.raftkms.consensus.ledger.wire.EntryRecord;
 import io.raftkms.consensus.ledger.wire.EveryKeyRecord;
@@ -75,6 +77,13 @@ final class CommandRecords {
                     .setKey(WireValues.toRecord(unseal.key()))
                     .setFloor(WireValues.toRecord(unseal.floor()))
                     .setNeverUsedElsewhere(unseal.neverUsedElsewhere()));
+        } else if (command instanceof Command.Confirm confirm) {
+            wire.setConfirm(ConfirmRecord.newBuilder()
+                    .setKey(WireValues.toRecord(confirm.key()))
+                    .setSince(confirm.since())
+                    .setHeight(confirm.height()));
+        } else if (command instanceof Command.Distrust distrust) {
+            wire.setDistrust(DistrustRecord.newBuilder().setKey(WireValues.toRecord(distrust.key())));
         } else {
             throw new IllegalStateException("no record for " + command.getClass());
         }
@@ -114,6 +123,13 @@ final class CommandRecords {
                         WireValues.keyId(wire.getUnseal().getKey()),
                         WireValues.floor(wire.getUnseal().getFloor()),
                         wire.getUnseal().getNeverUsedElsewhere());
+            case CONFIRM ->
+                new Command.Confirm(
+                        WireValues.keyId(wire.getConfirm().getKey()),
+                        wire.getConfirm().getSince(),
+                        wire.getConfirm().getHeight());
+            case DISTRUST ->
+                new Command.Distrust(WireValues.keyId(wire.getDistrust().getKey()));
             case PAUSE ->
                 new Command.Pause(
                         selection(wire.getPause().getKeys()),

@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
  * <tr><th>command<th>state<th>answer<th>change
  * <tr><td>noop<td>any<td>done<td>none
  * <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
- * <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none; above a mark in doubt, what the
- *     request shows about the chain
+ * <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none; above an unconfirmed mark or
+ *     beyond the jump limit, what the request shows about the chain
  * <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark stays
  * <tr><td>guess<td>anything else<td>not taken<td>none
  * <tr><td>return<td>exactly that guess is open<td>returned<td>its bytes are not reserved any more
@@ -37,17 +37,19 @@ import java.util.function.UnaryOperator;
  * <tr><td>enrol<td>floor whose bytes are for another chain or position<td>refused<td>none
  * <tr><td>enrol<td>ledger already has the maximum number of keys<td>refused<td>none
  * <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested
- * <tr><td>raise, lower, seal, unseal<td colspan=3>{@link MarkCommands}
+ * <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
  * <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
  * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
- * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key
+ * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
+ *     learned about the chain before the pause no longer counts
  * <tr><td>finalize upgrade<td>entries already have that version<td>upgraded already<td>none
  * <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; doubt in the marks of keys
  *     that have signed nothing here
  * <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
  * </table>
  *
- * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
+ * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}, jumps and
+ * confirmations with a ledger of version {@link KnownVersions#firstWithConfirmations()}.
  */
 final class LedgerApply {
     private LedgerApply() {}
@@ -55,7 +57,7 @@ final class LedgerApply {
     static Transition apply(LedgerState state, Entry entry, long index) {
         Command command = entry.command();
         if (command instanceof Command.Reserve reserve) {
-            return reserve(state, entry.version(), reserve);
+            return reserve(state, entry.version(), reserve, index);
         }
         if (command instanceof Command.Guess guess) {
             Optional<KeyState> taken = state.key(guess.key())
@@ -71,7 +73,7 @@ final class LedgerApply {
             return noMove(next, new Answer.Returned(open.isPresent()));
         }
         if (command instanceof Command.Enrol enrol) {
-            return enrol(state, entry.version(), enrol);
+            return enrol(state, entry.version(), enrol, index);
         }
         if (command instanceof Command.Pause pause) {
             return change(
@@ -82,10 +84,10 @@ final class LedgerApply {
                             .orElse(pause.pause()))));
         }
         if (command instanceof Command.Resume resume) {
-            return change(state, resume.keys(), LedgerApply::resumed);
+            return change(state, resume.keys(), key -> resumed(key, state.since(index)));
         }
         if (command instanceof Command.FinalizeUpgrade upgrade) {
-            return upgrade(state, upgrade.version());
+            return upgrade(state, upgrade.version(), index);
         }
         if (command instanceof Command.Noop) {
             return noMove(state, new Answer.Done());
@@ -93,15 +95,18 @@ final class LedgerApply {
         return MarkCommands.apply(state, entry, index);
     }
 
-    private static Transition reserve(LedgerState state, int version, Command.Reserve command) {
+    private static Transition reserve(LedgerState state, int version, Command.Reserve command, long index) {
         KeyId key = command.key();
         Reservation request = command.reservation();
         Optional<KeyState> before = state.key(key).map(known -> known.heard(request, command.connection()));
         Decision decision = DoubleSignRule.decide(version, before, request);
         Answer answer = new Answer.Decided(decision);
         boolean reserved = decision instanceof Decision.Reserve;
-        boolean unconfirmed =
-                decision instanceof Decision.Refuse refuse && refuse.reason() == RefusalReason.UNCONFIRMED;
+        boolean unconfirmed = isRefused(decision, RefusalReason.UNCONFIRMED);
+        if (isRefused(decision, RefusalReason.BEYOND_JUMP_LIMIT) && state.hasConfirmations()) {
+            return noMove(
+                    state.with(state.key(key).orElseThrow().jumped(request, command.connection(), index)), answer);
+        }
         if (before.isEmpty() || !(reserved || unconfirmed)) {
             return noMove(state, answer);
         }
@@ -117,7 +122,11 @@ final class LedgerApply {
         return new Transition(state.with(next), answer, Optional.of(move));
     }
 
-    private static Transition enrol(LedgerState state, int version, Command.Enrol command) {
+    private static boolean isRefused(Decision decision, RefusalReason reason) {
+        return decision instanceof Decision.Refuse refuse && refuse.reason() == reason;
+    }
+
+    private static Transition enrol(LedgerState state, int version, Command.Enrol command, long index) {
         KeyId key = command.key();
         Enrolment enrolment = command.enrolment();
         Optional<KeyState> before = state.key(key);
@@ -139,7 +148,7 @@ final class LedgerApply {
         Optional<Pause> pause = command.paused() ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty();
         KeyState first = KeyState.enrolled(key, enrolment).with(pause);
         if (version >= KnownVersions.firstWithUnconfirmedMarks()) {
-            first = first.doubted(Doubt.Trust.in(enrolment, command.paused()));
+            first = first.doubted(Doubt.Trust.in(enrolment, command.paused()), state.since(index));
         }
         ByteString known =
                 first.recent().at(first.mark()).map(Reservation::signBytes).orElse(ByteString.EMPTY);
@@ -175,13 +184,17 @@ final class LedgerApply {
         return noMove(next, new Answer.Pauses(now));
     }
 
-    /** The other signer may have signed since, above everything that was seen of it. */
-    private static KeyState resumed(KeyState key) {
+    /** @param since as in {@link Doubt}; 0 in a ledger without confirmations */
+    private static KeyState resumed(KeyState key, long since) {
         KeyState next = key.with(Optional.empty());
-        return key.pause().filter(Pause::copiedKey).isPresent() ? next.doubted(Doubt.Trust.NONE) : next;
+        if (key.pause().filter(Pause::copiedKey).isPresent()) {
+            // The other signer may have signed since, above everything that was seen of it.
+            return next.doubted(Doubt.Trust.NONE, since);
+        }
+        return key.pause().isPresent() && since > 0 ? next.withoutEvidence(since) : next;
     }
 
-    private static Transition upgrade(LedgerState state, int version) {
+    private static Transition upgrade(LedgerState state, int version, long index) {
         if (version == state.version()) {
             return noMove(state, new Answer.Upgraded(version, true));
         }
@@ -198,7 +211,7 @@ final class LedgerApply {
             for (KeyState key : state.keys()) {
                 // What was signed here shows that no other signer had the key: the chain has accepted it since.
                 if (key.unused()) {
-                    next = next.with(key.doubted(Doubt.Trust.in(key.enrolment(), false)));
+                    next = next.with(key.doubted(Doubt.Trust.in(key.enrolment(), false), next.since(index)));
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.raftkms.consensus.ledger;
 
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.DoubleSignRule;
+import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -36,7 +37,7 @@ public final class LedgerState {
      * @param version of new entries
      * @param ascending states of different keys, ascending by key
      * @throws IllegalArgumentException if they are not in ascending order, if there are more than {@link #MAX_KEYS}, if
-     *     the version is unknown, or if it has no such keys, no marks in doubt or no guesses
+     *     the version is unknown, or if a key has something that this version does not have
      */
     static LedgerState of(int version, List<KeyState> ascending) {
         Entry.requireKnown(version);
@@ -55,6 +56,9 @@ public final class LedgerState {
             }
             if (!key.guesses().isEmpty() && version < KnownVersions.firstWithGuesses()) {
                 throw new IllegalArgumentException("a ledger of version " + version + " has no guesses");
+            }
+            if (key.awaitsConfirmation().orElse(0L) != 0 && version < KnownVersions.firstWithConfirmations()) {
+                throw new IllegalArgumentException("a ledger of version " + version + " has no confirmations");
             }
         }
         for (int i = 1; i < ascending.size(); i++) {
@@ -143,6 +147,16 @@ public final class LedgerState {
      */
     public static LedgerState decode(byte[] encoded) {
         return StateCodec.decode(encoded);
+    }
+
+    /** Whether this ledger has confirm commands and jumps. */
+    public boolean hasConfirmations() {
+        return version >= KnownVersions.firstWithConfirmations();
+    }
+
+    /** What an unconfirmed mark records of the entry at this index: see {@link Doubt#since}. */
+    long since(long index) {
+        return hasConfirmations() ? index : 0;
     }
 
     /** This state with another version for new entries. */

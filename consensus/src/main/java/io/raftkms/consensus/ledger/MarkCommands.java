@@ -22,7 +22,7 @@ import java.util.Optional;
  * <tr><th>command<th>state<th>answer<th>change
  * <tr><td>raise<td>sealed<td>refused<td>none
  * <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in the mark, if the
- *     chain stands
+ *     chain is halted
  * <tr><td>raise<td>mark already there or above<td>refused<td>none
  * <tr><td>raise<td>other bytes reserved there<td>refused: conflict<td>none
  * <tr><td>raise<td>mark below<td>raised<td>mark, in doubt; reservations stay
@@ -37,6 +37,9 @@ import java.util.Optional;
  * <tr><td>unseal<td>floor above the seal<td>unsealed<td>mark, in doubt; earlier reservations are dropped
  * <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted; the mark is in doubt
  * <tr><td>unseal<td>anything else<td>refused<td>none
+ * <tr><td>confirm<td>sealed; paused for that height; nothing awaits a confirmation under the named index<td>refused<td>none
+ * <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and at least at the end of the height
+ * <tr><td>distrust<td>sealed, or any other<td>done<td>the mark is unconfirmed, and nothing above it is trusted
  * </table>
  *
  * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
@@ -46,9 +49,9 @@ final class MarkCommands {
 
     static Transition apply(LedgerState state, Entry entry, long index) {
         Command command = entry.command();
-        boolean doubts = entry.version() >= KnownVersions.firstWithUnconfirmedMarks();
+        Origin origin = new Origin(entry.version() >= KnownVersions.firstWithUnconfirmedMarks(), state.since(index));
         if (command instanceof Command.Raise raise) {
-            return raise(state, raise, doubts);
+            return raise(state, raise, origin);
         }
         if (command instanceof Command.Lower lower) {
             return lower(state, lower, index);
@@ -57,12 +60,20 @@ final class MarkCommands {
             return seal(state, seal.key());
         }
         if (command instanceof Command.Unseal unseal) {
-            return unseal(state, unseal, doubts);
+            return unseal(state, unseal, origin);
+        }
+        if (command instanceof Command.Confirm confirm) {
+            return confirm(state, confirm);
+        }
+        if (command instanceof Command.Distrust distrust) {
+            return state.key(distrust.key())
+                    .map(key -> unchanged(state.with(origin.doubted(key, false)), new Answer.Done()))
+                    .orElseGet(() -> notEnrolled(state, distrust.key()));
         }
         throw new IllegalStateException("no meaning for " + command.getClass());
     }
 
-    private static Transition raise(LedgerState state, Command.Raise command, boolean doubts) {
+    private static Transition raise(LedgerState state, Command.Raise command, Origin origin) {
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -78,25 +89,26 @@ final class MarkCommands {
         if (floor.at().equals(key.mark()) && floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {
             boolean trusted = command.chainWaits() && key.doubt().isPresent();
             return unchanged(
-                    trusted ? state.with(key.doubted(Doubt.Trust.WAITING_CHAIN)) : state,
+                    trusted ? state.with(key.doubted(Doubt.Trust.WAITING_CHAIN, origin.since())) : state,
                     new Answer.Raised(key.mark(), true));
         }
         if (floor.at().compareTo(key.mark()) <= 0) {
             return refused(
                     state,
-                    floor.at() + " is not above the high-water mark " + key.mark() + ", so there is nothing to raise",
+                    "the high-water mark is already at " + key.mark().asMark() + ", which is not below the requested "
+                            + floor.at().asMark(),
                     key);
         }
         if (floor.signBytes().isPresent() && key.recent().at(floor.at()).isPresent()) {
-            return raiseToReservation(state, key, floor, doubts);
+            return raiseToReservation(state, key, floor, origin);
         }
         return moved(
-                state, doubted(key.raised(floor), doubts, command.chainWaits()), new Answer.Raised(floor.at(), false));
+                state, origin.doubted(key.raised(floor), command.chainWaits()), new Answer.Raised(floor.at(), false));
     }
 
     /** Handles a raise, after a lowering, to a position that is already reserved: the reserved bytes never change. */
     private static Transition raiseToReservation(
-            LedgerState state, KeyState key, Enrolment.Floor floor, boolean doubts) {
+            LedgerState state, KeyState key, Enrolment.Floor floor, Origin origin) {
         if (!bytesAt(key, floor.at()).equals(floor.signBytes().get())) {
             return refused(
                     state,
@@ -105,7 +117,7 @@ final class MarkCommands {
                     key);
         }
         Enrolment.Floor bare = new Enrolment.Floor(floor.at(), Optional.empty());
-        return moved(state, doubted(key.raised(bare), doubts, false), new Answer.Raised(floor.at(), false));
+        return moved(state, origin.doubted(key.raised(bare), false), new Answer.Raised(floor.at(), false));
     }
 
     private static Transition lower(LedgerState state, Command.Lower command, long index) {
@@ -166,7 +178,7 @@ final class MarkCommands {
         return moved(state, closed, new Answer.Sealed(closed.mark(), false));
     }
 
-    private static Transition unseal(LedgerState state, Command.Unseal command, boolean doubts) {
+    private static Transition unseal(LedgerState state, Command.Unseal command, Origin origin) {
         Optional<KeyState> found = state.key(command.key());
         if (found.isEmpty()) {
             return notEnrolled(state, command.key());
@@ -185,7 +197,7 @@ final class MarkCommands {
         }
         int order = floor.at().compareTo(key.mark());
         if (order > 0) {
-            return moved(state, doubted(key.readmitted(floor), doubts, false), new Answer.Unsealed(floor.at()));
+            return moved(state, origin.doubted(key.readmitted(floor), false), new Answer.Unsealed(floor.at()));
         }
         if (order == 0 && command.neverUsedElsewhere()) {
             if (!floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {
@@ -195,14 +207,46 @@ final class MarkCommands {
                                 + " than were signed here: the key was used elsewhere",
                         key);
             }
-            return moved(state, doubted(key.readmittedUnused(), doubts, false), new Answer.Unsealed(key.mark()));
+            return moved(state, origin.doubted(key.readmittedUnused(), false), new Answer.Unsealed(key.mark()));
         }
         return refused(state, sealedText(key), key);
     }
 
-    private static KeyState doubted(KeyState key, boolean doubts, boolean chainWaits) {
-        Doubt.Trust trust = chainWaits ? Doubt.Trust.WAITING_CHAIN : Doubt.Trust.NONE;
-        return doubts ? key.doubted(trust) : key;
+    private static Transition confirm(LedgerState state, Command.Confirm command) {
+        Optional<KeyState> found = state.key(command.key());
+        if (found.isEmpty()) {
+            return notEnrolled(state, command.key());
+        }
+        KeyState key = found.get();
+        if (key.sealed()) {
+            return refused(state, sealedText(key), key);
+        }
+        if (key.pause().filter(pause -> pause.covers(command.height())).isPresent()) {
+            return refused(state, "the key is paused, so another signer may have it", key);
+        }
+        if (!key.awaitsConfirmation().equals(Optional.of(command.since()))) {
+            return refused(state, "the high-water mark has changed since the chain was read", key);
+        }
+        HeightRoundStep passed = HeightRoundStep.endOf(command.height());
+        if (key.mark().compareTo(passed) >= 0) {
+            return unchanged(state.with(key.confirmed(command.height())), new Answer.Confirmed(key.mark()));
+        }
+        // The old signer may have signed in a later round of this height than the mark is in.
+        KeyState next =
+                key.raised(new Enrolment.Floor(passed, Optional.empty())).confirmed(command.height());
+        return moved(state, next, new Answer.Confirmed(passed));
+    }
+
+    /**
+     * The entry that sets a mark from outside.
+     *
+     * @param doubts whether its version has unconfirmed marks
+     * @param since as in {@link Doubt}
+     */
+    private record Origin(boolean doubts, long since) {
+        KeyState doubted(KeyState key, boolean chainWaits) {
+            return doubts ? key.doubted(chainWaits ? Doubt.Trust.WAITING_CHAIN : Doubt.Trust.NONE, since) : key;
+        }
     }
 
     /** True if the floor has no bytes, or if its bytes are for the key's chain and the floor's position. */

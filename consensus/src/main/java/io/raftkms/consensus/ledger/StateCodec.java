@@ -2,13 +2,16 @@ package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkms.consensus.ledger.wire.DoubtRecord;
+import io.raftkms.consensus.ledger.wire.JumpRecord;
 import io.raftkms.consensus.ledger.wire.KeyStateRecord;
 import io.raftkms.consensus.ledger.wire.LedgerRecord;
 import io.raftkms.consensus.ledger.wire.LoweringRecord;
 import io.raftkms.consensus.ledger.wire.SealStateRecord;
 import io.raftkms.consensus.rule.Doubt;
+import io.raftkms.consensus.rule.Jump;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.NodeEvidence;
 import io.raftkms.consensus.rule.RecentReservations;
 import io.raftkms.consensus.rule.Seal;
 import java.util.Arrays;
@@ -76,6 +79,7 @@ final class StateCodec {
         state.pause().ifPresent(pause -> wire.setPause(WireValues.toRecord(pause)));
         state.lowering().ifPresent(lowering -> wire.setLowering(toRecord(lowering)));
         state.doubt().ifPresent(doubt -> wire.setDoubt(toRecord(doubt)));
+        state.jump().ifPresent(jump -> wire.setJump(toRecord(jump)));
         state.guesses().forEach(guess -> wire.addGuesses(WireValues.toRecord(guess)));
         return wire.build();
     }
@@ -110,6 +114,7 @@ final class StateCodec {
                 wire.hasPause() ? Optional.of(WireValues.pause(wire.getPause())) : Optional.empty(),
                 wire.hasLowering() ? Optional.of(lowering(wire.getLowering())) : Optional.empty(),
                 wire.hasDoubt() ? Optional.of(doubt(wire.getDoubt())) : Optional.empty(),
+                wire.hasJump() ? Optional.of(jump(wire.getJump())) : Optional.empty(),
                 wire.getGuessesList().stream().map(WireValues::guess).toList());
     }
 
@@ -118,20 +123,37 @@ final class StateCodec {
                 .setTrust(doubt.trust().number())
                 .setFirstHeight(doubt.firstHeight())
                 .setVotedHeight(doubt.votedHeight())
-                .setSeenHeight(doubt.seenHeight())
-                .setSeenConnection(doubt.seenConnection())
-                .setSeenInRow(doubt.seenInRow())
+                .setSeenHeight(doubt.seen().height())
+                .setSeenConnection(doubt.seen().connection())
+                .setSeenInRow(doubt.seen().inRow())
+                .setSince(doubt.since())
                 .build();
     }
 
     private static Doubt doubt(DoubtRecord wire) {
         return new Doubt(
                 Doubt.Trust.ofNumber(wire.getTrust()),
+                wire.getSince(),
                 wire.getFirstHeight(),
                 wire.getVotedHeight(),
-                wire.getSeenHeight(),
-                wire.getSeenConnection(),
-                wire.getSeenInRow());
+                new NodeEvidence(wire.getSeenHeight(), wire.getSeenConnection(), wire.getSeenInRow()));
+    }
+
+    private static JumpRecord toRecord(Jump jump) {
+        return JumpRecord.newBuilder()
+                .setSince(jump.since())
+                .setHeight(jump.height())
+                .setSeenHeight(jump.seen().height())
+                .setSeenConnection(jump.seen().connection())
+                .setSeenInRow(jump.seen().inRow())
+                .build();
+    }
+
+    private static Jump jump(JumpRecord wire) {
+        return new Jump(
+                wire.getSince(),
+                wire.getHeight(),
+                new NodeEvidence(wire.getSeenHeight(), wire.getSeenConnection(), wire.getSeenInRow()));
     }
 
     private static Seal seal(SealStateRecord wire) {

@@ -28,7 +28,8 @@ import java.util.Optional;
  * <tr><td>11<td>above a mark that the chain has not confirmed yet (from version 3 on)<td>as {@link Doubt} says: reserve, or
  *     refuse: unconfirmed
  * <tr><td>12<td>more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing was signed yet on a new chain, more than {@value
- *     #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit
+ *     #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit, until the chain has
+ *     confirmed the {@link Jump} (from version 4 on)
  * <tr><td>13<td>above the mark<td>reserve
  * </table>
  *
@@ -39,7 +40,8 @@ import java.util.Optional;
  */
 public final class DoubleSignRule {
     /**
-     * How many heights above the mark a request may be. A larger jump means a wrong chain, a wrong clock or an attack.
+     * How many heights above the mark a request may be. A larger jump means a wrong chain, an attack, or a
+     * validator that returns to the active set.
      */
     public static final long JUMP_LIMIT = 100_000;
 
@@ -118,7 +120,7 @@ public final class DoubleSignRule {
                     ? new Decision.Reserve(request)
                     : refuse(RefusalReason.UNCONFIRMED, key);
         }
-        if (beyondJumpLimit(key, request)) {
+        if (beyondJumpLimit(key, request.at().height())) {
             return refuse(RefusalReason.BEYOND_JUMP_LIMIT, key);
         }
         return new Decision.Reserve(request);
@@ -149,9 +151,8 @@ public final class DoubleSignRule {
         return asked.round() < mark.round() ? RefusalReason.ROUND_REGRESSION : RefusalReason.STEP_REGRESSION;
     }
 
-    /** Requires a request above the mark. No height is negative, so the differences cannot overflow. */
-    private static boolean beyondJumpLimit(KeyState key, Reservation request) {
-        long asked = request.at().height();
+    /** Whether a height is too far above the mark. No height is negative, so the differences cannot overflow. */
+    public static boolean beyondJumpLimit(KeyState key, long asked) {
         if (key.untouched() && key.enrolment() instanceof Enrolment.NewChain chain) {
             return asked - chain.initialHeight() > NEW_CHAIN_JUMP_LIMIT;
         }

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * @param pause present while the key is paused
  * @param lowering the last lowering of the mark, if any
  * @param doubt present while the mark came from outside and the chain has not confirmed it yet
+ * @param jump present while the mark is confirmed, and only heights beyond the jump limit were asked for since it last
+ *     changed
  * @param guesses open guesses in ascending order, all above the mark; their bytes are among the reservations
  */
 public record KeyState(
@@ -36,6 +38,7 @@ public record KeyState(
         Optional<Pause> pause,
         Optional<Lowering> lowering,
         Optional<Doubt> doubt,
+        Optional<Jump> jump,
         List<Guess> guesses) {
     public KeyState {
         Objects.requireNonNull(key, "key");
@@ -43,7 +46,9 @@ public record KeyState(
         Objects.requireNonNull(recent, "recent");
         Objects.requireNonNull(pause, "pause");
         Objects.requireNonNull(lowering, "lowering");
-        Objects.requireNonNull(doubt, "doubt");
+        if (doubt.isPresent() && jump.isPresent()) {
+            throw new IllegalArgumentException("an unconfirmed mark has no jump");
+        }
         guesses = List.copyOf(guesses);
         if (horizon.compareTo(mark) > 0) {
             throw new IllegalArgumentException("the horizon " + horizon + " is above the mark " + mark);
@@ -84,6 +89,7 @@ public record KeyState(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 List.of());
     }
 
@@ -105,31 +111,61 @@ public record KeyState(
                 && reservations().size() == (recent.at(mark).isPresent() ? 1 : 0);
     }
 
-    /** The state with doubt in its mark, which has just come from outside. */
-    public KeyState doubted(Doubt.Trust trust) {
-        return withDoubt(Optional.of(Doubt.in(mark, trust)));
+    /**
+     * The state in which the mark is unconfirmed.
+     *
+     * @param since as in {@link Doubt}
+     */
+    public KeyState doubted(Doubt.Trust trust, long since) {
+        return with(Optional.of(Doubt.in(mark, trust, since)), Optional.empty());
     }
 
     /**
-     * The state that decides a request. If the request shows where the chain is, the mark is not in doubt any more: the
-     * chain has passed the heights below, so nothing was signed elsewhere above them.
+     * The log index that a confirm command must name; empty if neither the mark nor a jump waits for a confirmation.
+     */
+    public Optional<Long> awaitsConfirmation() {
+        return doubt.map(Doubt::since).or(() -> jump.map(Jump::since));
+    }
+
+    /**
+     * The state once it is known that the chain has passed a height, and that nothing was signed elsewhere above that
+     * height. The mark is confirmed, and at least in that height.
+     */
+    public KeyState confirmed(long height) {
+        HeightRoundStep passed = HeightRoundStep.endOf(height);
+        // Where it was signed here, everything is known.
+        KeyState next = mark.height() < height ? with(passed, withoutGuessesUpTo(passed), passed, seal) : this;
+        return next.with(Optional.empty(), Optional.empty());
+    }
+
+    /**
+     * The state that decides a request: a confirmed one, if the request completes the {@link NodeEvidence}.
      *
      * @param connection identifies the node's connection; 0 if it is not known
      */
     public KeyState heard(Reservation request, long connection) {
-        if (doubt.isEmpty() || !doubt.get().isConfirmedBy(request, connection)) {
-            return this;
-        }
-        HeightRoundStep passed = HeightRoundStep.endOf(doubt.get().seenHeight());
-        // Where it was signed here, everything is known.
-        KeyState next = mark.height() < passed.height() ? with(passed, withoutGuessesUpTo(passed), passed, seal) : this;
-        return next.withDoubt(Optional.empty());
+        return doubt.map(Doubt::seen)
+                .or(() -> jump.map(Jump::seen))
+                .filter(seen -> seen.isCompletedBy(request, connection))
+                .map(seen -> confirmed(seen.height()))
+                .orElse(this);
     }
 
-    /** The state after a request above a mark that is still in doubt: what it shows about the chain is kept. */
+    /** The state after a request above a mark that stays unconfirmed: what it shows about the chain is kept. */
     public KeyState asked(Reservation request, boolean reserved, long connection) {
         KeyState next = reserved ? reserved(request) : this;
-        return next.withDoubt(Optional.of(doubt.orElseThrow().after(request, reserved, connection)));
+        return next.with(Optional.of(doubt.orElseThrow().after(request, reserved, connection)), Optional.empty());
+    }
+
+    /**
+     * The state after a request beyond the jump limit: what it shows about the chain is kept.
+     *
+     * @param index the log index of the request
+     */
+    public KeyState jumped(Reservation request, long connection, long index) {
+        NodeEvidence seen = jump.map(Jump::seen).orElse(NodeEvidence.NONE).after(request, connection);
+        long since = jump.map(Jump::since).orElse(index);
+        return with(doubt, Optional.of(new Jump(since, request.at().height(), seen)));
     }
 
     /**
@@ -169,7 +205,17 @@ public record KeyState(
     public KeyState guessed(Guess guess, Reservation guessed) {
         List<Guess> open = Stream.concat(guesses.stream(), Stream.of(guess)).toList();
         return new KeyState(
-                key, enrolment, mark, recent.with(guessed), horizonAfter(recent), seal, pause, lowering, doubt, open);
+                key,
+                enrolment,
+                mark,
+                recent.with(guessed),
+                horizonAfter(recent),
+                seal,
+                pause,
+                lowering,
+                doubt,
+                jump,
+                open);
     }
 
     /** The state after an open guess was returned: its bytes are not reserved any more. */
@@ -184,6 +230,7 @@ public record KeyState(
                 pause,
                 lowering,
                 doubt,
+                jump,
                 guesses.stream().filter(one -> !one.equals(guess)).toList());
     }
 
@@ -213,8 +260,19 @@ public record KeyState(
                         .toList())
                 : recent;
         HeightRoundStep known = done.forgotRecent() ? done.to() : horizon;
-        Optional<Doubt> anew = doubt.map(one -> Doubt.in(done.to(), one.trust()));
-        return new KeyState(key, enrolment, done.to(), kept, known, seal, pause, Optional.of(done), anew, List.of());
+        Optional<Doubt> anew = doubt.map(one -> Doubt.in(done.to(), one.trust(), one.since()));
+        return new KeyState(
+                key,
+                enrolment,
+                done.to(),
+                kept,
+                known,
+                seal,
+                pause,
+                Optional.of(done),
+                anew,
+                Optional.empty(),
+                List.of());
     }
 
     /**
@@ -254,7 +312,15 @@ public record KeyState(
 
     /** The state with another pause, or resumed if empty. */
     public KeyState with(Optional<Pause> next) {
-        return new KeyState(key, enrolment, mark, recent, horizon, seal, next, lowering, doubt, guesses);
+        return new KeyState(key, enrolment, mark, recent, horizon, seal, next, lowering, doubt, jump, guesses);
+    }
+
+    /**
+     * The state after a pause has ended at this log index. Another signer may have had the key during the pause, so nothing
+     * counts that was learned about the chain before.
+     */
+    public KeyState withoutEvidence(long index) {
+        return with(doubt.map(one -> one.renewed(index)), Optional.empty());
     }
 
     /** The reservations that are kept with their bytes, in ascending order. */
@@ -262,11 +328,11 @@ public record KeyState(
         return recent.ascending();
     }
 
-    private KeyState withDoubt(Optional<Doubt> nextDoubt) {
-        return new KeyState(key, enrolment, mark, recent, horizon, seal, pause, lowering, nextDoubt, guesses);
+    private KeyState with(Optional<Doubt> nextDoubt, Optional<Jump> nextJump) {
+        return new KeyState(key, enrolment, mark, recent, horizon, seal, pause, lowering, nextDoubt, nextJump, guesses);
     }
 
-    /** Guesses that the mark has reached are over; what is left of them are reservations like all others. */
+    /** A jump is over, and so are guesses that the mark has reached; those remain as reservations like all others. */
     private KeyState with(
             HeightRoundStep nextMark,
             RecentReservations nextRecent,
@@ -275,7 +341,18 @@ public record KeyState(
         List<Guess> open = guesses.stream()
                 .filter(guess -> guess.at().compareTo(nextMark) > 0)
                 .toList();
-        return new KeyState(key, enrolment, nextMark, nextRecent, nextHorizon, nextSeal, pause, lowering, doubt, open);
+        return new KeyState(
+                key,
+                enrolment,
+                nextMark,
+                nextRecent,
+                nextHorizon,
+                nextSeal,
+                pause,
+                lowering,
+                doubt,
+                Optional.empty(),
+                open);
     }
 
     private RecentReservations withoutGuessesUpTo(HeightRoundStep position) {

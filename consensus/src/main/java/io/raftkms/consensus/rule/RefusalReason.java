@@ -16,7 +16,7 @@ public enum RefusalReason {
     HEIGHT_REGRESSION(5),
     ROUND_REGRESSION(6),
     STEP_REGRESSION(7),
-    /** The request is so far above the mark that an operator must raise the mark first. */
+    /** The request is so far above the mark that the chain must confirm the height first. */
     BEYOND_JUMP_LIMIT(8),
     /** The sign bytes are not those of a vote or proposal on this chain at the stated position. */
     MALFORMED(9),

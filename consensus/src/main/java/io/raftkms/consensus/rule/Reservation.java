@@ -1,6 +1,8 @@
 package io.raftkms.consensus.rule;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
@@ -22,5 +24,11 @@ public record Reservation(HeightRoundStep at, ByteString signBytes) {
             throw new IllegalArgumentException(
                     "sign bytes are 1-" + MAX_SIGN_BYTES + " bytes long, not " + signBytes.size());
         }
+    }
+
+    /** Whether the bytes are those of a vote for nil. */
+    boolean isForNil() {
+        return CanonicalMessage.parse(signBytes).orElse(null) instanceof CanonicalVote vote
+                && vote.blockId().isNil();
     }
 }

@@ -158,7 +158,7 @@ class CommandCodecTest {
 
     @Test
     void refusesAnotherVersion() {
-        assertUnknown(noop().setVersion(4), "version 4");
+        assertUnknown(noop().setVersion(5), "version 5");
         assertUnknown(noop().setVersion(0), "version 0");
         assertUnknown(noop().setVersion(-1), "version 4294967295");
     }
@@ -214,7 +214,7 @@ class CommandCodecTest {
     @Test
     void refusesInvalidLifeCycleCommands() {
         EntryRecord.Builder upgrade = EntryRecord.newBuilder().setVersion(1);
-        upgrade.getFinalizeUpgradeBuilder().setVersion(4);
+        upgrade.getFinalizeUpgradeBuilder().setVersion(5);
         EntryRecord.Builder noKeys = EntryRecord.newBuilder().setVersion(1);
         noKeys.getPauseBuilder().getPauseBuilder().setFromHeight(3);
         EntryRecord.Builder noChain = EntryRecord.newBuilder().setVersion(1);
@@ -229,7 +229,7 @@ class CommandCodecTest {
                         .setKeyType(1)
                         .setPublicKey(ByteString.copyFrom(new byte[32])));
 
-        assertUnknown(upgrade, "1 to 3 are known, not 4");
+        assertUnknown(upgrade, "1 to 4 are known, not 5");
         assertUnknown(noKeys, "which keys");
         assertUnknown(noChain, "1-50 characters");
         assertUnknown(fromZero, "height 1 or more");

@@ -257,7 +257,7 @@ class LedgerStateTest {
     void refusesStatesAndEntriesOfUnknownVersions() {
         for (int version : List.of(0, KnownVersions.newest() + 1)) {
             assertThatThrownBy(() -> LedgerState.of(version, List.of()))
-                    .hasMessage("entries of version 1 to 3 are known, not " + version);
+                    .hasMessage("entries of version 1 to 4 are known, not " + version);
             assertThatThrownBy(() -> new Entry(version, new Command.Noop()))
                     .isInstanceOf(IllegalArgumentException.class);
         }

@@ -53,14 +53,14 @@ class LifeCycleTest {
         assertThat(decide(last.at(9))).isEqualTo(new Decision.Reuse(last.position(), last.signBytes(CHAIN)));
         assertThat(apply(new Command.Raise(KEY, floor(last))).answer())
                 .isEqualTo(new Answer.Raised(last.position(), true));
-        assertRefused(new Command.Raise(KEY, floor(precommit(40, 2, 'C'))), "not above the high-water mark");
+        assertRefused(new Command.Raise(KEY, floor(precommit(40, 2, 'C'))), "not below the requested");
     }
 
     @Test
     void refusesToRaiseDownwardsOrWithForeignBytesOrAnUnknownKey() {
         enrolledAndSigned(5);
 
-        assertRefused(new Command.Raise(KEY, floor(4)), "not above the high-water mark 5/0/prevote");
+        assertRefused(new Command.Raise(KEY, floor(4)), "is already at 5/0/prevote");
         assertRefused(
                 new Command.Raise(
                         KEY,
@@ -332,7 +332,7 @@ class LifeCycleTest {
                 .isEqualTo(
                         new Answer.Refused("log entries have version 3, which is later than 2", HeightRoundStep.ZERO));
         assertThat(state.version()).isEqualTo(3);
-        assertThatThrownBy(() -> new Command.FinalizeUpgrade(4)).hasMessageContaining("1 to 3 are known, not 4");
+        assertThatThrownBy(() -> new Command.FinalizeUpgrade(5)).hasMessageContaining("1 to 4 are known, not 5");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.NodeEvidence;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.List;
@@ -143,7 +144,7 @@ class MarksInDoubtTest {
         assertThat(ask(prevote(19, 0, 'A'))).isEqualTo("HEIGHT_REGRESSION");
         assertThat(ask(prevote(20, 0, 'A'))).isEqualTo("ROUND_REGRESSION");
         assertThat(ask(prevote(21, 0, NIL))).isEqualTo(REFUSED);
-        assertThat(key().doubt()).contains(new Doubt(Doubt.Trust.NEXT_BLOCK, 20, 0, 0, 0, false));
+        assertThat(key().doubt()).contains(new Doubt(Doubt.Trust.NEXT_BLOCK, 0, 20, 0, NodeEvidence.NONE));
     }
 
     /** The one that asks second must not hide the first. */

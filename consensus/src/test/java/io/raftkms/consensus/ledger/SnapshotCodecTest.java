@@ -120,7 +120,7 @@ class SnapshotCodecTest {
     @Test
     void refusesALedgerOfALaterVersionByTheSameReason() {
         byte[] later = SnapshotCodec.encode(LedgerState.EMPTY, 2, 7);
-        later[33] = 4;
+        later[33] = 5;
 
         assertThat(refusal(sealed(later))).isEqualTo(Reason.UNKNOWN_VERSION);
     }

@@ -251,12 +251,12 @@ class DoubleSignRuleTest {
     }
 
     @Test
-    void knowsOnlyTheFirstThreeVersions() {
+    void knowsOnlyTheFirstFourVersions() {
         Reservation request = prevote(12, 0, 'B').on(CHAIN);
 
         assertThatThrownBy(() -> DoubleSignRule.decide(0, Optional.of(SIGNED), request))
                 .isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> DoubleSignRule.decide(4, Optional.of(SIGNED), request))
+        assertThatThrownBy(() -> DoubleSignRule.decide(5, Optional.of(SIGNED), request))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 

@@ -19,6 +19,7 @@ public final class KeyStates {
                 from.pause(),
                 from.lowering(),
                 from.doubt(),
+                from.jump(),
                 from.guesses().stream()
                         .filter(guess -> guess.at().compareTo(mark) > 0)
                         .toList());
@@ -35,6 +36,7 @@ public final class KeyStates {
                 from.pause(),
                 from.lowering(),
                 from.doubt(),
+                from.jump(),
                 from.guesses().stream()
                         .filter(guess -> recent.at(guess.at()).isPresent())
                         .toList());

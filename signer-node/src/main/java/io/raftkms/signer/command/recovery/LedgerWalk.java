@@ -68,10 +68,11 @@ final class LedgerWalk {
 
     private void apply(Entry entry, long index) {
         Transition transition = ledger.apply(entry, index);
+        // A refused request changes the ledger too: it can be evidence that confirms a mark.
+        ledger = transition.next();
         if (whole && refused(transition.answer())) {
             return;
         }
-        ledger = transition.next();
         if (entry.command() instanceof Command.Reserve reserve) {
             votes.add(reserve.reservation().signBytes());
         } else if (entry.command() instanceof Command.Guess guess) {
@@ -119,6 +120,9 @@ final class LedgerWalk {
         }
         if (command instanceof Command.Raise raise) {
             return Optional.of(at(raise.key(), raise.floor().at()));
+        }
+        if (command instanceof Command.Confirm confirm) {
+            return Optional.of(at(confirm.key(), HeightRoundStep.endOf(confirm.height())));
         }
         if (command instanceof Command.Unseal unseal) {
             return Optional.of(at(unseal.key(), unseal.floor().at()));

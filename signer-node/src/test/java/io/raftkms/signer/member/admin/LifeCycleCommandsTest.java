@@ -77,7 +77,7 @@ class LifeCycleCommandsTest {
         assertThat(report.already()).isFalse();
         assertThatThrownBy(ledger.raise(new RaiseRequest("chain-1", null, 49L, null, null, false))::join)
                 .satisfies(failed -> assertCode(failed, MessageCode.RAISE_REFUSED))
-                .hasMessageContaining(" is not above the high-water mark ");
+                .hasMessageContaining("the high-water mark is already at ");
     }
 
     @Test
