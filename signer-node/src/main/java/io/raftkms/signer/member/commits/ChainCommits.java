@@ -5,12 +5,18 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.ChainRpc;
+import io.raftkms.signer.common.rpc.ChainSignatures;
 import io.raftkms.signer.common.rpc.Commit;
+import io.raftkms.signer.common.rpc.NodeStatus;
+import io.raftkms.signer.common.rpc.ValidatorSet;
+import io.raftkms.signer.member.commits.ChainObservation.KeyObservation;
 import io.raftkms.signer.member.commits.CommitWatch.CommitCounts;
+import io.raftkms.signer.member.commits.HaltWatch.Progress;
+import io.raftkms.signer.member.commits.HaltWatch.Tip;
 import io.raftkms.signer.member.commits.WatchedKey.CommitResult;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,18 +36,23 @@ import org.slf4j.LoggerFactory;
  * <p>If a commit has a signature of a key above its mark, the cluster could sign something else there: the key was
  * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
  * lead searches the older blocks for such signatures, so none is forgotten when a leader is lost before it has raised
- * the mark.
+ * the mark. A search that fails is repeated with back-off, while new commits are compared.
  */
 final class ChainCommits {
-    /** So that a look ends soon, and other chains have their turn. */
+    /** So that a check ends soon, and the status is up to date. */
     static final int AT_ONCE = 10;
     /** Older commits are skipped after an interruption. */
     static final int MOST_BEHIND = 100;
     /** A node that restarts fails a few times; nobody needs to know. */
     static final int TOLD_FAILURES = 4;
 
-    /** For the search through older blocks; comparing new ones waits for it. */
+    /** One failed call does not make everything unknown that was seen a moment ago. */
+    private static final int BLIND_FAILURES = 2;
+
+    /** For a search through older blocks, doubled twice after failures; comparing new blocks waits for it. */
     private static final Duration SEARCH = Duration.ofSeconds(5);
+    /** How long one of several addresses may fail before the status says so. */
+    private static final long SPARE_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final long NOT_BEGUN = -1;
     private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
@@ -51,23 +63,54 @@ final class ChainCommits {
     private final CommitCounts counts;
     private final ChainRpc node;
     private final LongSupplier nanoTime;
+    private final Clock clock;
     private final RetryPause retry;
 
     private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
     private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
+    private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
+    private HaltWatch halt;
+    private ChainValidators validators;
     private long next = NOT_BEGUN;
-    private String trouble = "";
+    /** The first height of the row of commits that are compared one by one. */
+    private long rowStart;
+
+    private String failure = "";
+    private long allAnsweredNanos;
     private volatile List<String> warnings = List.of();
+    private volatile Optional<Seen> seen = Optional.empty();
+
+    /** The search through the blocks below the row, for one key. */
+    private static final class OlderBlocks {
+        private final RetryPause retry;
+        private boolean searched;
+        private Optional<String> warning = Optional.empty();
+
+        OlderBlocks(LongSupplier nanoTime) {
+            this.retry = new RetryPause(nanoTime);
+        }
+    }
+
+    /** The result of the last check, from which any thread can make an observation. */
+    private record Seen(Optional<Tip> tip, Progress progress, Optional<String> trouble, List<KeyObservation> keys) {}
 
     ChainCommits(
-            String chainId, CommitSettings settings, LedgerCalls ledger, CommitCounts counts, LongSupplier nanoTime) {
+            String chainId,
+            CommitSettings settings,
+            LedgerCalls ledger,
+            CommitCounts counts,
+            LongSupplier nanoTime,
+            Clock clock) {
         this.chainId = chainId;
         this.settings = settings;
         this.ledger = ledger;
         this.counts = counts;
         this.node = new ChainRpc(chainId, settings.addresses());
         this.nanoTime = nanoTime;
+        this.clock = clock;
         this.retry = new RetryPause(nanoTime);
+        this.halt = new HaltWatch(node, nanoTime, clock);
+        this.validators = new ChainValidators(node, nanoTime);
 
         counts.show(chainId);
     }
@@ -81,6 +124,27 @@ final class ChainCommits {
         return warnings;
     }
 
+    /** Empty unless this member led at the last check. Any thread may ask. */
+    Optional<ChainObservation> observation() {
+        return seen.map(last -> {
+            boolean halted = last.progress() == Progress.HALTED;
+            boolean known = halted || last.progress() == Progress.RUNNING;
+            return new ChainObservation(
+                    chainId,
+                    last.tip().map(Tip::height).orElse(null),
+                    last.tip()
+                            .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
+                            .orElse(null),
+                    known ? halted : null,
+                    last.tip()
+                            .filter(tip -> halted)
+                            .map(tip -> tip.height() + 1)
+                            .orElse(null),
+                    last.trouble().orElse(null),
+                    last.keys());
+        });
+    }
+
     /**
      * Compares the commits that are new since the last check.
      *
@@ -89,10 +153,7 @@ final class ChainCommits {
     void check(boolean leads) throws InterruptedException {
         remember(ledger.applied());
         if (!leads) {
-            next = NOT_BEGUN;
-            trouble = "";
-            retry.reset();
-            keys.values().forEach(WatchedKey::startRow);
+            stopReading();
         } else if (retry.isOver()) {
             try {
                 read();
@@ -102,6 +163,16 @@ final class ChainCommits {
             }
         }
         warnings = describe();
+        seen = leads ? Optional.of(see()) : Optional.empty();
+    }
+
+    private void stopReading() {
+        next = NOT_BEGUN;
+        retry.reset();
+        searches.clear();
+        keys.values().forEach(WatchedKey::startRow);
+        halt = new HaltWatch(node, nanoTime, clock);
+        validators = new ChainValidators(node, nanoTime);
     }
 
     private void remember(LedgerState state) {
@@ -111,24 +182,52 @@ final class ChainCommits {
         List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
         keys.keySet().retainAll(ids);
         alarms.keySet().retainAll(ids);
+        searches.keySet().retainAll(ids);
         for (KeyState key : enrolled) {
-            keys.computeIfAbsent(key.key(), WatchedKey::new).remember(key);
+            keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, clock)).remember(key);
         }
     }
 
     private void read() throws IOException, InterruptedException {
-        long newest = node.current().height();
+        NodeStatus status = node.current();
+        halt.saw(status);
+        long newest = status.height();
+        if (next == NOT_BEGUN || node.failures().isEmpty()) {
+            allAnsweredNanos = nanoTime.getAsLong();
+        }
         boolean restarted = newest < next - MOST_BEHIND;
         if (next == NOT_BEGUN || restarted) {
-            next = Math.max(1, newest);
             keys.values().forEach(WatchedKey::startRow);
+            beginRow(Math.max(1, newest));
+        } else if (next < newest - MOST_BEHIND) {
+            beginRow(newest - MOST_BEHIND);
         }
         for (WatchedKey key : List.copyOf(keys.values())) {
-            if (!key.isSearched()) {
-                search(key);
-            }
+            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(nanoTime)));
         }
-        next = Math.max(next, newest - MOST_BEHIND);
+        compareUpTo(newest);
+
+        boolean quiet = halt.isDue();
+        if (newest > 0 && next >= newest && (quiet || validators.set().isEmpty())) {
+            validators.followNewest(newest, addresses());
+        }
+        if (quiet) {
+            long signed = keys.values().stream()
+                    .mapToLong(WatchedKey::signedHeight)
+                    .max()
+                    .orElse(0);
+            halt.judge(validators.set(), signed);
+        }
+    }
+
+    /** The blocks below a row are not compared, so they have to be searched. */
+    private void beginRow(long height) {
+        next = height;
+        rowStart = height;
+        searches.clear();
+    }
+
+    private void compareUpTo(long newest) throws IOException, InterruptedException {
         // The commit of the newest block may still grow.
         long end = Math.min(newest, next + AT_ONCE);
         while (next < end) {
@@ -141,9 +240,13 @@ final class ChainCommits {
         }
     }
 
-    private void search(WatchedKey key) throws IOException, InterruptedException {
-        Optional<HeightRoundStep> found =
-                key.signatures().search(node, key.mark(), SEARCH, nanoTime).highest();
+    private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
+        if (older.searched || !older.retry.isOver()) {
+            return;
+        }
+        Duration limit = SEARCH.multipliedBy(1L << Math.min(older.retry.failures(), 2));
+        ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
+        Optional<HeightRoundStep> found = search.highest();
         if (found.filter(key::provesMarkTooLow).isPresent()) {
             // Another member may have signed it as a leader that this one does not know of yet.
             remember(ledger.complete());
@@ -151,7 +254,20 @@ final class ChainCommits {
                 raise(key, found.get().height());
             }
         }
-        key.searched();
+        Optional<String> trouble = search.trouble()
+                .or(() -> search.newest() < rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
+        older.searched = trouble.isEmpty();
+        older.warning =
+                trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
+                        + key.address() + ", so its mark may be too low; the search is repeated: " + why);
+        if (!older.searched) {
+            older.retry.failed();
+            if (older.retry.failures() == 1) {
+                older.warning.ifPresent(LOG::warn);
+            }
+        } else if (older.retry.failures() > 0) {
+            LOG.info("chain {}: older blocks have now been searched for signatures of {}", chainId, key.address());
+        }
     }
 
     private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
@@ -182,10 +298,16 @@ final class ChainCommits {
                 raise(one.getKey(), height);
             }
         }
+        validators.follow(commit, addresses());
         results.forEach((key, result) -> {
-            key.missed().add(height, result);
-            counts.add(chainId, result);
+            if (key.attendance().add(commit, result, validators.set())) {
+                counts.add(chainId, result);
+            }
         });
+    }
+
+    private List<String> addresses() {
+        return keys.values().stream().map(WatchedKey::address).toList();
     }
 
     /**
@@ -207,7 +329,6 @@ final class ChainCommits {
     }
 
     private void worked() {
-        trouble = "";
         if (retry.failures() >= TOLD_FAILURES) {
             LOG.info("chain {}: commits are compared again", chainId);
         }
@@ -216,84 +337,56 @@ final class ChainCommits {
 
     private void failed(IOException e) {
         retry.failed();
-        if (retry.failures() >= TOLD_FAILURES) {
-            trouble = "chain " + chainId + ": commits cannot be compared, " + e.getMessage();
+        failure = e.getMessage();
+        if (retry.failures() >= BLIND_FAILURES) {
+            halt.interrupt();
         }
         if (retry.failures() == TOLD_FAILURES) {
-            LOG.warn("{}; trying again", trouble);
+            LOG.warn("{}; trying again", notCompared(failure));
         }
+    }
+
+    /** Why nothing is known about the chain at present. */
+    private Optional<String> trouble(int afterFailures) {
+        if (retry.failures() >= afterFailures) {
+            return Optional.of(failure);
+        }
+        return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
+    }
+
+    private String behind(long newest) {
+        return "node " + node + ": it is behind the chain, and shows no block after " + newest;
+    }
+
+    private String notCompared(String why) {
+        return "chain " + chainId + ": commits cannot be compared, " + why;
+    }
+
+    private Seen see() {
+        Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
+        Optional<ValidatorSet> set = validators.set().filter(known -> trouble.isEmpty());
+        return new Seen(
+                halt.tip(),
+                trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN,
+                trouble,
+                keys.values().stream()
+                        .map(key -> key.attendance().observation(set))
+                        .toList());
     }
 
     private List<String> describe() {
         List<String> lines = new ArrayList<>();
         alarms.values().forEach(alarm -> lines.add("ALARM: " + alarm.sentence()));
-        keys.values().forEach(key -> key.missed().warning().ifPresent(text -> lines.add("WARNING: " + text)));
-        if (!trouble.isEmpty()) {
-            lines.add("WARNING: " + trouble);
+        keys.values().forEach(key -> key.attendance().warning().ifPresent(text -> lines.add("WARNING: " + text)));
+        searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
+        trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why)));
+        if (next != NOT_BEGUN
+                && retry.failures() == 0
+                && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
+            node.failures()
+                    .forEach(
+                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read, " + why));
         }
         return List.copyOf(lines);
-    }
-
-    /**
-     * The alarm about one key that another signer uses: one line in the log when it begins, and the same sentence for the
-     * status for as long as this member runs. Each signature raises the mark, so that the cluster never signs at that
-     * height, not even after an operator has resumed the key.
-     */
-    static final class CopiedKeyAlarm {
-        /** After so many blocks without such a signature, the next one is told again. */
-        private static final long QUIET_BLOCKS = 100;
-
-        private static final Logger LOG = LoggerFactory.getLogger(CopiedKeyAlarm.class);
-
-        private final WatchedKey key;
-        private final boolean stops;
-        private final LedgerCalls ledger;
-        private String sentence = "";
-        private long last;
-
-        CopiedKeyAlarm(WatchedKey key, boolean stops, LedgerCalls ledger) {
-            this.key = key;
-            this.stops = stops;
-            this.ledger = ledger;
-        }
-
-        /**
-         * Reports a signature that certainly was not made here.
-         *
-         * @param height the block whose commit contains it
-         * @throws IOException if it is not certain that the mark is raised, and that the key is paused if it should be;
-         *     then the caller has to report the signature again
-         */
-        void raise(long height) throws IOException, InterruptedException {
-            boolean begins = sentence.isEmpty() || height - last > QUIET_BLOCKS;
-            last = height;
-            sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
-                    + " has a signature of " + key.address() + " that this cluster did not make";
-            if (begins) {
-                LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
-            }
-            try {
-                if (HeightRoundStep.endOf(height).compareTo(key.mark()) > 0) {
-                    ledger.raise(key.key(), height);
-                }
-            } finally {
-                pause();
-            }
-        }
-
-        private void pause() throws IOException, InterruptedException {
-            if (stops && !key.isPaused()) {
-                ledger.pause(key.key());
-                LOG.warn(
-                        "chain {}: key {} is paused on all members, because stop_on_foreign_signature is true",
-                        key.key().chainId(),
-                        key.address());
-            }
-        }
-
-        /** The newest such signature, with its message code. */
-        String sentence() {
-            return sentence;
-        }
     }
 }

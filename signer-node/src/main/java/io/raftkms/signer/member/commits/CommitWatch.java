@@ -7,16 +7,17 @@ import io.raftkms.signer.member.commits.WatchedKey.CommitResult;
 import io.raftkms.signer.member.metrics.MetricFamily;
 import io.raftkms.signer.member.metrics.MetricFamily.Series;
 import io.raftkms.signer.member.metrics.SignerMetrics;
+import java.time.Clock;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Compares the commits of each chain that has an {@code rpc} with what the cluster signed: votes can be late or
@@ -24,11 +25,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class CommitWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-    private static final Logger LOG = LoggerFactory.getLogger(CommitWatch.class);
 
     private final ClusterMember member;
     private final Supplier<List<ChainSettings>> configured;
     private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final ChainTasks tasks;
     private final LedgerCalls ledger;
     private final CommitCounts counts;
     private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
@@ -39,6 +41,19 @@ public final class CommitWatch {
             Supplier<List<ChainSettings>> configured,
             SignerMetrics metrics,
             LongSupplier nanoTime) {
+        this(member, configured, metrics, nanoTime, Clock.systemUTC(), ChainTasks.threads("commit-reader"));
+    }
+
+    /** @param readers runs the calls to nodes, which may take seconds */
+    CommitWatch(
+            ClusterMember member,
+            Supplier<List<ChainSettings>> configured,
+            SignerMetrics metrics,
+            LongSupplier nanoTime,
+            Clock clock,
+            Executor readers) {
+        this.clock = clock;
+        this.tasks = new ChainTasks("the comparison of commits", readers);
         this.member = member;
         this.configured = configured;
         this.nanoTime = nanoTime;
@@ -54,24 +69,33 @@ public final class CommitWatch {
     }
 
     /**
-     * Compares what is new; called again and again, on a thread that does nothing else, because a node may take seconds to
-     * answer.
+     * What RPC shows about each chain that has an {@code rpc}, in the order of the chains; none unless this member leads.
+     * Calls no node, and any thread may ask.
      */
+    public List<ChainObservation> observations() {
+        return member.leadership().ready()
+                ? chains.values().stream()
+                        .flatMap(chain -> chain.observation().stream())
+                        .toList()
+                : List.of();
+    }
+
+    /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
     public void check() {
         List<ChainSettings> watched = configured.get().stream()
                 .filter(chain -> chain.commits().isPresent())
                 .toList();
         chains.keySet().retainAll(watched.stream().map(ChainSettings::id).toList());
+        boolean leads = member.leadership().ready();
+        Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
         for (ChainSettings chain : watched) {
-            try {
-                ChainCommits commits = commits(chain.id(), chain.commits().orElseThrow());
-                commits.check(member.leadership().ready());
-            } catch (InterruptedException closing) {
-                Thread.currentThread().interrupt();
-                return;
-            } catch (RuntimeException defect) {
-                LOG.error("chain {}: the comparison of commits failed; it will run again", chain.id(), defect);
-            }
+            ChainCommits commits = commits(chain.id(), chain.commits().orElseThrow());
+            checks.put(chain.id(), () -> commits.check(leads));
+        }
+        if (leads) {
+            tasks.start(checks);
+        } else {
+            tasks.runHere(checks);
         }
     }
 
@@ -81,18 +105,18 @@ public final class CommitWatch {
         if (known != null && known.settings().equals(settings)) {
             return known;
         }
-        ChainCommits anew = new ChainCommits(chainId, settings, ledger, counts, nanoTime);
+        ChainCommits anew = new ChainCommits(chainId, settings, ledger, counts, nanoTime, clock);
         chains.put(chainId, anew);
         return anew;
     }
 
     /**
      * The metric {@code raftkms_commits_total{chain,result}}. Every result of a chain exists from the beginning, so that an
-     * alert can distinguish 0 from a missing series. Used by one thread; any thread may read the metrics.
+     * alert can distinguish 0 from a missing series. Safe for several threads.
      */
     static final class CommitCounts {
         private final SignerMetrics metrics;
-        private final Map<Series, LongAdder> counts = new HashMap<>();
+        private final Map<Series, LongAdder> counts = new ConcurrentHashMap<>();
 
         CommitCounts(SignerMetrics metrics) {
             this.metrics = metrics;

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -34,12 +35,13 @@ public final class VotingShare {
     /** Why the share of a chain is not known. */
     private final Map<String, String> troubles = new ConcurrentSkipListMap<>();
 
-    /** By chain and node, so that a corrected {@code rpc} is asked at once. */
-    private final Map<Source, RetryPause> retries = new HashMap<>();
+    private final Map<String, Source> sources = new HashMap<>();
+    private final ChainTasks tasks;
 
-    private record Source(String chain, List<URI> rpc) {}
+    /** Made anew when {@code rpc} changes, so that a corrected address is asked at once. */
+    private record Source(List<URI> addresses, ChainRpc rpc, RetryPause retry) {}
 
-    private record Share(List<URI> rpc, double part, long readNanos) {
+    private record Share(Source source, double part, long readNanos) {
         boolean isThird() {
             return part >= 1.0 / 3;
         }
@@ -47,6 +49,16 @@ public final class VotingShare {
 
     /** @param configured chains of this member's configuration; a reload changes them */
     public VotingShare(Supplier<List<ChainSettings>> configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime) {
+        this(configured, keys, nanoTime, ChainTasks.threads("share-reader"));
+    }
+
+    /** @param readers runs the calls to nodes, which may take seconds */
+    VotingShare(
+            Supplier<List<ChainSettings>> configured,
+            Supplier<List<KeyId>> keys,
+            LongSupplier nanoTime,
+            Executor readers) {
+        this.tasks = new ChainTasks("the reading of the voting power", readers);
         this.configured = configured;
         this.keys = keys;
         this.nanoTime = nanoTime;
@@ -62,32 +74,44 @@ public final class VotingShare {
                 : !share.isThird();
     }
 
-    /** Asks the nodes of chains whose votes are guessed, every ten minutes, and sooner after a failure; may take seconds. */
+    /**
+     * Asks the nodes of chains whose votes are guessed, every ten minutes, and sooner after a failure. Called again and
+     * again by one thread, which it holds for up to half a second.
+     */
     public void check() {
-        for (ChainSettings chain : configured.get()) {
-            if (!chain.guessVotes() || chain.commits().isEmpty()) {
-                shares.remove(chain.id());
-                troubles.remove(chain.id());
-                continue;
+        Map<String, List<URI>> guessed = new HashMap<>();
+        configured.get().stream()
+                .filter(ChainSettings::guessVotes)
+                .forEach(chain -> chain.commits().ifPresent(commits -> guessed.put(chain.id(), commits.addresses())));
+        shares.keySet().retainAll(guessed.keySet());
+        troubles.keySet().retainAll(guessed.keySet());
+        sources.entrySet().removeIf(one -> !one.getValue().addresses().equals(guessed.get(one.getKey())));
+
+        Map<String, ChainTasks.Task> due = new HashMap<>();
+        guessed.forEach((chain, addresses) -> {
+            Source source = sources.computeIfAbsent(
+                    chain, added -> new Source(addresses, new ChainRpc(chain, addresses), new RetryPause(nanoTime)));
+            Share known = shares.get(chain);
+            if (known == null
+                    || !known.source.equals(source)
+                    || nanoTime.getAsLong() - known.readNanos >= INTERVAL_NANOS) {
+                due.put(chain, () -> read(chain, source));
             }
-            List<URI> rpc = chain.commits().get().addresses();
-            Share known = shares.get(chain.id());
-            boolean due =
-                    known == null || !known.rpc.equals(rpc) || nanoTime.getAsLong() - known.readNanos >= INTERVAL_NANOS;
-            RetryPause retry = retries.computeIfAbsent(new Source(chain.id(), rpc), source -> new RetryPause(nanoTime));
-            if (due && retry.isOver()) {
-                read(chain.id(), rpc, retry);
-            }
-        }
+        });
+        tasks.start(due);
     }
 
-    private void read(String chain, List<URI> rpc, RetryPause retry) {
+    private void read(String chain, Source source) throws InterruptedException {
+        RetryPause retry = source.retry();
+        if (!retry.isOver()) {
+            return;
+        }
         Set<String> own = keys.get().stream()
                 .filter(key -> key.chainId().equals(chain))
                 .map(key -> ConsensusAddress.of(key.publicKey()).hex())
                 .collect(Collectors.toSet());
         try {
-            Share share = new Share(rpc, new ChainRpc(chain, rpc).validators().share(own), nanoTime.getAsLong());
+            Share share = new Share(source, source.rpc().validators().share(own), nanoTime.getAsLong());
             if (share.isThird()
                     && (shares.get(chain) == null || !shares.get(chain).isThird())) {
                 LOG.warn("{}", warning(chain, share));
@@ -104,8 +128,6 @@ public final class VotingShare {
                     LOG.warn("{}; trying again", trouble);
                 }
             }
-        } catch (InterruptedException closing) {
-            Thread.currentThread().interrupt();
         }
     }
 

@@ -11,11 +11,13 @@ import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.rpc.ChainSignatures;
 import io.raftkms.signer.common.rpc.Commit;
 import io.raftkms.signer.common.rpc.Precommit;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
  * Compares commits with what the cluster signed with one key.
@@ -25,9 +27,14 @@ import org.slf4j.LoggerFactory;
  * <tr><td>no precommit of the key; the cluster signed one at the height<td>late
  * <tr><td>no precommit of the key; everything signed at the height is known<td>missing
  * <tr><td>exactly the vote that the cluster signed at the position<td>in time
- * <tr><td>another vote; everything signed at the position is known, and its signature is valid<td>foreign
+ * <tr><td>another vote; everything signed at the position is known, its signature is valid, and it was made after the
+ *     move-in<td>foreign
  * <tr><td>anything else<td>unknown
  * </table>
+ *
+ * <p>After a move-in, a node that lags shows the last votes of the stopped signer as if they were new. So a vote was made
+ * after the move-in only if this cluster has signed at or below its height, or if the vote's own time is later than the
+ * moment at which this member first saw the key ready to sign.
  */
 final class WatchedKey {
     /**
@@ -36,20 +43,27 @@ final class WatchedKey {
      */
     static final int SETTLING = 3;
 
+    /** The clock of the stopped signer's node may be ahead of this member's. */
+    static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
+
     private static final long NOT_BEGUN = -1;
 
     private final KeyId key;
     private final ChainSignatures signatures;
     private final SignedPrecommits signed = new SignedPrecommits();
-    private final MissedVotes missed;
+    private final Attendance attendance;
+    private final Clock clock;
+    private Instant movedIn;
+    private long firstSignedHeight = Long.MAX_VALUE;
     private long certainFrom = NOT_BEGUN;
     private Optional<KeyState> state = Optional.empty();
-    private boolean searched;
 
-    WatchedKey(KeyId key) {
+    WatchedKey(KeyId key, Clock clock) {
         this.key = key;
         this.signatures = new ChainSignatures(key);
-        this.missed = new MissedVotes(key.chainId(), address());
+        this.attendance = new Attendance(key.chainId(), address());
+        this.clock = clock;
+        this.movedIn = clock.instant();
     }
 
     KeyId key() {
@@ -65,13 +79,34 @@ final class WatchedKey {
         return signatures;
     }
 
-    MissedVotes missed() {
-        return missed;
+    Attendance attendance() {
+        return attendance;
     }
 
     void remember(KeyState now) {
         signed.remember(now);
         state = Optional.of(now);
+        signedHere(now).findFirst().ifPresent(at -> firstSignedHeight = Math.min(firstSignedHeight, at.height()));
+        // An imported state brings at most one reservation. Until such a key is resumed, the old signer may run.
+        if (isPaused() && now.reservations().size() <= 1) {
+            movedIn = clock.instant();
+        }
+    }
+
+    /** The height of the newest signature that the cluster is known to have made; 0 if there is none. */
+    long signedHeight() {
+        return state.stream()
+                .flatMap(WatchedKey::signedHere)
+                .mapToLong(HeightRoundStep::height)
+                .max()
+                .orElse(0);
+    }
+
+    /** In ascending order; without imported positions, guesses, and what was signed before a lowering. */
+    private static Stream<HeightRoundStep> signedHere(KeyState state) {
+        return state.reservations().stream()
+                .map(Reservation::at)
+                .filter(at -> at.compareTo(state.horizon()) > 0 && at.compareTo(state.mark()) <= 0);
     }
 
     /** No new signature is made at or below it. A guess counts: its vote may have been signed. */
@@ -98,20 +133,10 @@ final class WatchedKey {
         return pause.isPresent() && pause.get().fromHeight().isEmpty();
     }
 
-    /** Whether the blocks were searched that are older than the first commit of the row. */
-    boolean isSearched() {
-        return searched;
-    }
-
-    void searched() {
-        searched = true;
-    }
-
     /** The next commit is the first one of a row. */
     void startRow() {
         certainFrom = NOT_BEGUN;
-        searched = false;
-        missed.forget();
+        attendance.forget();
     }
 
     CommitResult compare(long height, Commit commit) {
@@ -143,7 +168,8 @@ final class WatchedKey {
         if (signed.has(at.get(), vote.signBytes())) {
             return CommitResult.IN_TIME;
         }
-        boolean certain = height >= certainFrom && signed.isCertain(at.get());
+        boolean afterMoveIn = height >= firstSignedHeight || found.timestamp().isAfter(movedIn.plus(CLOCK_MARGIN));
+        boolean certain = height >= certainFrom && afterMoveIn && signed.isCertain(at.get());
         boolean valid =
                 certain && signatures.above(HeightRoundStep.ZERO, commit).isPresent();
         return valid ? CommitResult.FOREIGN : CommitResult.UNKNOWN;
@@ -165,65 +191,6 @@ final class WatchedKey {
         @Override
         public String toString() {
             return name().toLowerCase(Locale.ROOT);
-        }
-    }
-
-    /** Counts the commits in a row that lack the vote of one key, and warns once when there are several. */
-    static final class MissedVotes {
-        static final int IN_A_ROW = 3;
-
-        private static final Logger LOG = LoggerFactory.getLogger(MissedVotes.class);
-
-        private final String chainId;
-        private final String address;
-        private long late;
-        private long missing;
-        private long upTo;
-
-        MissedVotes(String chainId, String address) {
-            this.chainId = chainId;
-            this.address = address;
-        }
-
-        void add(long height, CommitResult result) {
-            switch (result) {
-                case LATE -> {
-                    late++;
-                    missed(height);
-                }
-                case MISSING -> {
-                    missing++;
-                    missed(height);
-                }
-                case IN_TIME -> {
-                    warning().ifPresent(before -> LOG.info("{}; the commit of block {} has it again", before, height));
-                    forget();
-                }
-                case FOREIGN, UNKNOWN -> {}
-            }
-        }
-
-        private void missed(long height) {
-            upTo = height;
-            if (late + missing == IN_A_ROW) {
-                warning().ifPresent(LOG::warn);
-            }
-        }
-
-        /** Begins anew, when this member stops or begins to read commits. */
-        void forget() {
-            late = 0;
-            missing = 0;
-        }
-
-        /** A sentence while votes are missing. */
-        Optional<String> warning() {
-            if (late + missing < IN_A_ROW) {
-                return Optional.empty();
-            }
-            return Optional.of("chain " + chainId + ": " + (late + missing) + " commits in a row, up to block " + upTo
-                    + ", lack the vote of " + address + " (signed here, but too late: " + late + "; not signed here: "
-                    + missing + ")");
         }
     }
 

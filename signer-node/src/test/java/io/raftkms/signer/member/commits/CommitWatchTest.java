@@ -27,7 +27,10 @@ import io.raftkms.signer.common.rpc.FakeNode;
 import io.raftkms.signer.member.metrics.SignerMetrics;
 import io.raftkms.signer.member.signing.Requests;
 import java.io.IOException;
+import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -47,6 +50,8 @@ class CommitWatchTest {
     private static final long FIRST = FakeNode.FIRST;
     /** The first block for which there can be an alarm. */
     private static final long SETTLED = FIRST + WatchedKey.SETTLING;
+    /** The member's clock; the votes of the tests are a minute older. */
+    private static final Instant MOVED_IN = Requests.TIME.plusSeconds(60);
 
     private final FakeMember member = new FakeMember();
 
@@ -55,7 +60,8 @@ class CommitWatchTest {
     private final KeyId keyId = new KeyId(CHAIN, key.publicKey());
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
     private final SignerMetrics metrics = new SignerMetrics();
-    private final CommitWatch watch = new CommitWatch(member, this::chains, metrics, nanos::get);
+    private final CommitWatch watch = new CommitWatch(
+            member, this::chains, metrics, nanos::get, Clock.fixed(MOVED_IN, ZoneOffset.UTC), Runnable::run);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(CommitWatch.class.getPackageName());
     private FakeNode node;

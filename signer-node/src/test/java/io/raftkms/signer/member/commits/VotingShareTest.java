@@ -85,7 +85,8 @@ class VotingShareTest {
                 FakeNode good = new FakeNode(CHAIN, address)) {
             silent.fail();
             AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
-            VotingShare share = new VotingShare(() -> chainOf(configured.get()), () -> List.of(key), nanos::get);
+            VotingShare share =
+                    new VotingShare(() -> chainOf(configured.get()), () -> List.of(key), nanos::get, Runnable::run);
             share.check();
 
             configured.set(good);
@@ -113,12 +114,12 @@ class VotingShareTest {
         List<ChainSettings> chains =
                 List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.empty(), false, true));
 
-        assertThat(new VotingShare(() -> chains, () -> List.of(key), nanos::get).allowsGuesses(CHAIN))
+        assertThat(new VotingShare(() -> chains, () -> List.of(key), nanos::get, Runnable::run).allowsGuesses(CHAIN))
                 .isTrue();
     }
 
     private VotingShare watching(FakeNode node) {
-        return new VotingShare(() -> chainOf(node), () -> List.of(key), nanos::get);
+        return new VotingShare(() -> chainOf(node), () -> List.of(key), nanos::get, Runnable::run);
     }
 
     private static List<ChainSettings> chainOf(FakeNode node) {
