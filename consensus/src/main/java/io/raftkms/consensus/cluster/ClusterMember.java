@@ -183,6 +183,10 @@ public interface ClusterMember extends AutoCloseable {
      */
     default void onFsync(LongConsumer listener) {}
 
+    /**
+     * How long the log has been waiting for the disk: for the present fsync or, if this member led when it began, for any
+     * write. Zero if it does not wait. Never blocks.
+     */
     default Duration fsyncUnderWay() {
         return Duration.ZERO;
     }

@@ -18,8 +18,10 @@ import io.raftkms.consensus.ratis.GroupLayout;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** Connects the hello protocol to this member's peer port and to its channels to the other members. */
@@ -34,6 +36,7 @@ final class MemberHello implements DiskFacts {
     private final GroupLayout layout;
     private final PeersStore peers;
     private final PeerClients clients;
+    private final Executor thread;
     private final OwnFacts self;
     private final PeerEvidence evidence;
     private final HelloAnswers answers;
@@ -41,6 +44,7 @@ final class MemberHello implements DiskFacts {
 
     /**
      * @param missed gets a membership that this member has missed: see {@link MissedGroup}
+     * @param thread judges greetings and answers. That may wait for the disk, which the threads of the calls must not
      * @param nanoTime measures how long ago another member was heard
      */
     MemberHello(
@@ -50,10 +54,12 @@ final class MemberHello implements DiskFacts {
             MembershipRole.Lookup group,
             PeerClients clients,
             Consumer<GroupConfiguration> missed,
+            Executor thread,
             LongSupplier nanoTime) {
         this.layout = layout;
         this.peers = peers;
         this.clients = clients;
+        this.thread = thread;
         DurableState begun =
                 new DurableState(store.raftData().voteTerm(), store.raftData().end());
         this.self = new OwnFacts(store.identity(), store.run(), peers, begun);
@@ -63,7 +69,7 @@ final class MemberHello implements DiskFacts {
                 peers,
                 evidence,
                 group,
-                (to, request) -> clients.hello(to, request, WHO_IS_THERE),
+                (to, request) -> call(to, request, WHO_IS_THERE),
                 new MissedGroup(self, evidence, newest -> {
                     missed.accept(newest);
                     countBy(newest);
@@ -76,7 +82,12 @@ final class MemberHello implements DiskFacts {
     }
 
     CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
-        return answers.answer(caller, request);
+        return CompletableFuture.supplyAsync(() -> answers.answer(caller, request), thread)
+                .thenCompose(Function.identity());
+    }
+
+    private CompletableFuture<byte[]> call(MemberId to, byte[] request, Duration deadline) {
+        return clients.hello(to, request, deadline).whenCompleteAsync((answer, failure) -> {}, thread);
     }
 
     /** Creates the exchange in which this start greets the other members. Call it once. */
@@ -87,7 +98,7 @@ final class MemberHello implements DiskFacts {
                 evidence,
                 layout.configured().ids(),
                 layout.configured().voters(),
-                (to, request) -> clients.hello(to, request, GREETING),
+                (to, request) -> call(to, request, GREETING),
                 outcome,
                 timer,
                 System::nanoTime,

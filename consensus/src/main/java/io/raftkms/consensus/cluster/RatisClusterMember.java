@@ -84,6 +84,8 @@ public final class RatisClusterMember implements ClusterMember {
     final ScheduledExecutorService timer;
     /** Runs watches that may wait for the disk, so that a disk that hangs does not block those that detect it. */
     final ScheduledExecutorService files;
+    /** Runs only the watches that give up leadership or exit, so that nothing else can hold them up. */
+    final ScheduledExecutorService watchdog;
 
     final MemberStore store;
     final StoredMarks marks;
@@ -186,6 +188,10 @@ public final class RatisClusterMember implements ClusterMember {
         opened.add(timer::shutdownNow);
         files = DaemonThreads.timer("files-" + name);
         opened.add(files::shutdownNow);
+        watchdog = DaemonThreads.timer("watchdog-" + name);
+        opened.add(watchdog::shutdownNow);
+        ExecutorService greetings = DaemonThreads.pool("hello-" + name, 1);
+        opened.add(greetings::shutdown);
 
         store = opened.add(new StartChecks(
                         new DataDirectory(settings.dataDirectory()),
@@ -206,7 +212,8 @@ public final class RatisClusterMember implements ClusterMember {
         clients = opened.add(new PeerClients(settings, tls, calls, timer, silence));
         // Counts from here. The checks of a long log on a slow disk are no time in which a leader could be heard.
         contact = new LeaderContact(System::nanoTime);
-        hello = new MemberHello(layout, store, peers, this::place, clients, this::missed, options.nanoTime());
+        hello = new MemberHello(
+                layout, store, peers, this::place, clients, this::missed, greetings, options.nanoTime());
         opened.add(PeerPort.open(peerPort, tls, roster, handler, hello::answer, calls, silence));
         tls.onRenewal(
                 () -> clients.renew(renewed -> raft().ifPresent(running -> running.connections.reconnect(renewed))));
@@ -444,7 +451,9 @@ public final class RatisClusterMember implements ClusterMember {
      * even after the pause ends.
      */
     boolean mayRequestVotes() {
-        return stands && groups.newestInEffect();
+        return stands
+                && groups.newestInEffect()
+                && raft().filter(running -> running.stall.isStalled()).isEmpty();
     }
 
     /** Cuts this member off from the others for a drill. */
@@ -477,7 +486,9 @@ public final class RatisClusterMember implements ClusterMember {
 
     @Override
     public Duration fsyncUnderWay() {
-        return fsync().underWay();
+        Duration fsync = fsync().underWay();
+        Duration stalled = raft().map(running -> running.stall.waited()).orElse(Duration.ZERO);
+        return fsync.compareTo(stalled) > 0 ? fsync : stalled;
     }
 
     private FsyncTimer fsync() {

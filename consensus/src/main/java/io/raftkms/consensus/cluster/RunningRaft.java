@@ -4,6 +4,7 @@ import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.DataDirectory.DirectoryWatch;
@@ -29,11 +30,14 @@ import io.raftkms.consensus.ratis.RaftGate;
 import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.RatisProperties.ElectionTimeoutMax;
 import io.raftkms.consensus.ratis.RatisProperties.SettingAssertions;
+import io.raftkms.consensus.ratis.StalledLeader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
@@ -45,6 +49,7 @@ import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.ExitUtils;
@@ -69,6 +74,7 @@ final class RunningRaft {
     final GroupChanges changes;
     final RaftConnections connections;
     final CommitNotices notices;
+    final StalledLeader stall;
     /** For each follower the newest appender, which has ended if this member no longer leads. */
     final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
@@ -92,6 +98,7 @@ final class RunningRaft {
         this.member = member;
         MemberSettings settings = member.settings;
         removal = new RemovalWatch(member);
+        stall = new StalledLeader(this::progress, member.leadershipWatch::checkSoon, System::nanoTime);
         threads = new MemberThreads(settings.self(), member.failStop);
         votes = member.store.voteDirectory(member.failStop, threads::otherElectionWrites);
         patience = new VoteGracePeriod(settings.timeouts().leaderless().multipliedBy(2), System::nanoTime);
@@ -159,6 +166,7 @@ final class RunningRaft {
                         away,
                         patience,
                         member.silence,
+                        stall::isStalled,
                         appender -> appenders.put(appender.getFollowerId(), appender)));
         PortBinding port = new PortBinding(
                         "Raft", settings.bindHost(), layout.self().raftPort())
@@ -268,7 +276,9 @@ final class RunningRaft {
                 member.files,
                 FORCED_TOLD_EVERY,
                 new DurabilityWatch(division, acknowledgements, votes::forcedTerm, member.hello));
+        every(member.watchdog, StalledLeader.CHECK_INTERVAL, stall);
         every(
+                member.watchdog,
                 DISK_AND_RAFT_WATCHED_EVERY,
                 new DivisionWatch(
                         server,
@@ -285,6 +295,23 @@ final class RunningRaft {
                         new DataDirectory(member.settings.dataDirectory()),
                         member.layout.directoryName(),
                         member.failStop));
+    }
+
+    private StalledLeader.Progress progress() {
+        Set<MemberId> voters = view.voters();
+        long quickOthers = appenders.values().stream()
+                .filter(one -> one.isRunning() && voters.contains(GroupLayout.memberId(one.getFollowerId())))
+                .map(FollowerAppender::quicklyWritten)
+                .sorted(Comparator.reverseOrder())
+                .skip(voters.size() / 2)
+                .findFirst()
+                .orElse(RaftLog.INVALID_LOG_INDEX);
+        RaftLog log = division.getRaftLog();
+        return new StalledLeader.Progress(
+                quickOthers,
+                log.getFlushIndex(),
+                log.getLastCommittedIndex(),
+                division.getInfo().getLastAppliedIndex());
     }
 
     private Runnable unlessSilent(Runnable task) {
@@ -341,15 +368,19 @@ final class RunningRaft {
     }
 
     Leadership leadership() {
-        return view.leadership(transfer.steppingDown());
+        return view.leadership(transfer.steppingDown() || stall.isStalled());
     }
 
     /**
      * The time since a leader last proved to be alive. Called several times for each signature, so it asks Ratis only
-     * if the last known proof is not recent.
+     * if the last known proof is not recent. A stalled member counts as leaderless at once: it cannot follow the next
+     * leader before its disk has stored the new term.
      */
     Duration sinceLeaderHeard() {
         Duration since = member.contact.since();
+        if (stall.isStalled()) {
+            return since.plus(member.settings.timeouts().leaderless());
+        }
         if (since.compareTo(FRESH) < 0) {
             return since;
         }

@@ -116,8 +116,12 @@ public final class DurableVoteRpc implements RpcType {
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
             GrpcServices services = DurableVoteServices.within(server.getRaftServer());
-            FollowerAppender appender =
-                    new FollowerAppender(server, state, follower, new PeerChannels(services), parts.silence());
+            FollowerAppender appender = new FollowerAppender(
+                    server,
+                    state,
+                    follower,
+                    new PeerChannels(services),
+                    () -> parts.silence().isOn() || parts.stalled().getAsBoolean());
             parts.appenders().accept(appender);
             return appender;
         }
@@ -356,6 +360,7 @@ public final class DurableVoteRpc implements RpcType {
      * @param away remembers which voters could not be reached
      * @param patience is notified of this member's votes for itself
      * @param silence nothing is sent during one
+     * @param stalled whether this member, as leader, must send nothing because its disk hangs
      * @param appenders receives each appender that Ratis makes for a leader
      */
     public record ElectionParts(
@@ -365,6 +370,7 @@ public final class DurableVoteRpc implements RpcType {
             UnreachableVoters away,
             VoteGracePeriod patience,
             Silence silence,
+            BooleanSupplier stalled,
             Consumer<FollowerAppender> appenders) {}
 
     /** Remembers since when this member's vote requests could not reach a voter. */

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -269,18 +270,19 @@ public record PeersFile(
 
     /**
      * The records in {@code peers.json} of a running member: the current ones in memory, and the durable ones in the
-     * file.
+     * file. The monitor is held while the file is written, so {@link #current} and {@link #update} do without it: a disk
+     * that hangs must not stop their callers. A change may be applied more than once, and must have no other effect.
      */
     public static final class PeersStore implements AutoCloseable {
         private final DataDirectory directory;
         private final FailStop failStop;
-        private PeersFile now;
+        private final AtomicReference<PeersFile> now;
         private PeersFile written;
         private boolean closed;
 
         private PeersStore(DataDirectory directory, PeersFile read, FailStop failStop) {
             this.directory = directory;
-            this.now = read;
+            this.now = new AtomicReference<>(read);
             this.written = read;
             this.failStop = failStop;
         }
@@ -295,31 +297,36 @@ public record PeersFile(
             return new PeersStore(directory, PeersFile.open(directory, run), failStop);
         }
 
-        public synchronized PeersFile current() {
-            return now;
+        public PeersFile current() {
+            return now.get();
         }
 
         /** Applies a change in memory. A crash within the next second may lose it. */
-        public synchronized void update(UnaryOperator<PeersFile> change) {
-            now = change.apply(now);
+        public void update(UnaryOperator<PeersFile> change) {
+            now.updateAndGet(change);
         }
 
         /**
-         * Applies a change that must not be lost. It is durable when this method returns; otherwise the process ends.
+         * Applies a change that must not be lost. It is durable before {@link #current} shows it; otherwise the process
+         * ends.
          */
         public synchronized void updateDurably(UnaryOperator<PeersFile> change) {
-            now = change.apply(now);
-            force();
+            write(change.apply(current()));
+            update(change);
         }
 
         /** Makes all changes durable. Must be called every second. Ends the process if it fails. */
         public synchronized void force() {
-            if (closed || now.equals(written)) {
+            write(current());
+        }
+
+        private void write(PeersFile next) {
+            if (closed || next.equals(written)) {
                 return;
             }
             try {
-                now.write(directory);
-                written = now;
+                next.write(directory);
+                written = next;
             } catch (IOException | RuntimeException e) {
                 throw DiskFault.halt(failStop, directory.peers(), e);
             }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The second safeguard: for each key the highest mark that this member has applied, stored outside Raft's files, so
@@ -58,10 +59,13 @@ import java.util.Set;
 public final class Watermark implements AutoCloseable {
     private final WatermarkFile file;
     private final FailStop failStop;
+    /** The names of the recorded keys, for callers that must not wait for the monitor: it is held during a write. */
+    private final Set<ByteString> names = ConcurrentHashMap.newKeySet();
 
     private Watermark(WatermarkFile file, FailStop failStop) {
         this.file = file;
         this.failStop = failStop;
+        names.addAll(file.newest().keySet());
     }
 
     /**
@@ -237,8 +241,14 @@ public final class Watermark implements AutoCloseable {
         return Optional.ofNullable(file.newest().get(WatermarkSlot.nameOf(key))).map(WatermarkSlot::at);
     }
 
-    public synchronized int keys() {
-        return file.newest().size();
+    /** Whether the key has a record. Never waits for the disk. */
+    public boolean has(KeyId key) {
+        return names.contains(WatermarkSlot.nameOf(key));
+    }
+
+    /** The number of keys that have a record. Never waits for the disk. */
+    public int keys() {
+        return names.size();
     }
 
     /** Makes the written records durable. Called every second, not on the applying thread. */
@@ -255,6 +265,7 @@ public final class Watermark implements AutoCloseable {
         long sequence = record == null ? 0 : record.sequence() + 1;
         try {
             file.put(new WatermarkSlot(name, sequence, at, WatermarkSlot.digestOf(signBytes), entry));
+            names.add(name);
         } catch (IOException e) {
             throw DiskFault.halt(failStop, file.path(), e);
         }

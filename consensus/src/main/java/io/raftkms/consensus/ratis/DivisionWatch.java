@@ -22,8 +22,8 @@ public final class DivisionWatch implements Runnable {
     private static final Duration WRITER_HANGS = Duration.ofSeconds(30);
 
     /**
-     * The same for a leader, while a majority of the voters has the entries without it. It could not hand leadership
-     * over in this time, and without it the others elect a leader at once.
+     * The same for a leader, while a majority of the voters has the entries without it. {@link StalledLeader} gives up
+     * much earlier, unless the other disks are slow too.
      */
     private static final Duration LEADER_HANGS = Duration.ofSeconds(8);
 

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ratis.AppendStreams.SnapshotCall;
 import io.raftkms.consensus.ratis.RaftConnections.PeerChannels;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -45,8 +45,11 @@ import org.slf4j.LoggerFactory;
 public final class FollowerAppender extends LogAppenderBase implements AppendStreams.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
 
+    /** A round trip between continents and the fsync of a healthy disk take less. */
+    private static final TimeDuration QUICK = TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);
+
     private final PeerChannels channels;
-    private final Silence silence;
+    private final BooleanSupplier muted;
     private final TimeDuration answerLimit;
     private final TimeDuration snapshotLimit;
     private final RetryPolicy pauses;
@@ -59,19 +62,24 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     private volatile boolean away;
 
+    private volatile long quicklyWritten = RaftLog.INVALID_LOG_INDEX;
+
     private final AtomicLong commitToAnnounce = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     /** The highest commit index that was sent when the follower had the entries up to it on disk. */
     private volatile long announcedCommit = RaftLog.INVALID_LOG_INDEX;
 
-    /** @param channels the channels of this server, which is the leader */
+    /**
+     * @param channels the channels of this server, which is the leader
+     * @param muted nothing is sent while it is true, not even a heartbeat
+     */
     public FollowerAppender(
             RaftServer.Division server,
             LeaderState state,
             FollowerInfo follower,
             PeerChannels channels,
-            Silence silence) {
+            BooleanSupplier muted) {
         super(server, state, follower);
-        this.silence = silence;
+        this.muted = muted;
         this.channels = channels;
         RaftProperties properties = server.getRaftServer().getProperties();
         this.answerLimit = RaftServerConfigKeys.Rpc.requestTimeout(properties);
@@ -122,6 +130,11 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /** Whether the follower has confirmed the log up to this index. */
     public boolean followerHas(long index) {
         return getFollower().getMatchIndex() >= index;
+    }
+
+    /** The highest entry that the follower has confirmed within {@link #QUICK}; -1 if there is none. Takes no lock. */
+    public long quicklyWritten() {
+        return quicklyWritten;
     }
 
     /** Sends a commit index of this leader without waiting for the next heartbeat. */
@@ -181,7 +194,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** @return milliseconds to wait before the next attempt, unless a notification comes earlier */
     private long send() throws IOException, InterruptedException {
-        if (silence.isOn()) {
+        if (muted.getAsBoolean()) {
             return getServer().properties().minRpcTimeoutMs() / 2;
         }
         SnapshotInfo snapshot = shouldInstallSnapshot();
@@ -294,7 +307,14 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         sent.ifPresent(request -> follower.updateLastRespondedAppendEntriesSendTime(request.at()));
         follower.updateLastRpcResponseTime();
         switch (reply.getResult()) {
-            case SUCCESS -> succeeded(reply);
+            case SUCCESS -> {
+                if (sent.filter(one ->
+                                one.hasEntries() && one.at().elapsedTime().compareTo(QUICK) < 0)
+                        .isPresent()) {
+                    quicklyWritten = reply.getMatchIndex();
+                }
+                succeeded(reply);
+            }
             case NOT_LEADER -> {
                 LOG.debug("{} is in term {} and follows another leader", getFollowerId(), reply.getTerm());
                 if (onFollowerTerm(reply.getTerm())) {

@@ -41,7 +41,7 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
 
     @Override
     public boolean hasRecorded(KeyId key) {
-        return store.watermark().at(key).isPresent();
+        return store.watermark().has(key);
     }
 
     @Override

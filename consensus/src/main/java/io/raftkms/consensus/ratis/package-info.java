@@ -75,6 +75,8 @@
  * <tr><td>{@code InProcessSubmission} (consensus.cluster) calls the division
  *     itself<td>{@code RaftServer.submitClientRequestAsync} passes each request to another thread and waits for
  *     it<td>{@code RaftServer.Division} officially has this method
+ * <tr><td>{@code StalledLeader}<td>a leader commits nothing that its own disk lacks, and sends heartbeats however long
+ *     that disk hangs<td>a leader commits what a majority has without it, or steps down
  * <tr><td>{@code DivisionWatch}<td>after an error the group or its log is closed, and the process goes on<td>each such
  *     end is reported to the state machine
  * <tr><td>{@code RunningRaft.neverExit} (consensus.cluster)<td>{@code GrpcServicesImpl} ends the process if its port

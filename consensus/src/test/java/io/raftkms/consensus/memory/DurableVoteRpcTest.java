@@ -212,6 +212,7 @@ class DurableVoteRpcTest {
                 new UnreachableVoters(System::nanoTime),
                 new VoteGracePeriod(Duration.ZERO, System::nanoTime),
                 new Silence(),
+                () -> false,
                 appender -> {});
         DurableVoteRpc.install(properties, parameters, parts);
         RaftServer server = RatisLog.server(

@@ -223,7 +223,7 @@ class DurableVoteServicesTest {
         ObjLongConsumer<RaftPeerId> votes = (voter, term) -> granted.add(voter + " in term " + term);
         return new DurableVoteServices(
                 inner,
-                new ElectionParts(force, stands, votes, away, patience, new Silence(), appender -> {}),
+                new ElectionParts(force, stands, votes, away, patience, new Silence(), () -> false, appender -> {}),
                 request -> stillAsks.get());
     }
 

@@ -11,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -52,6 +54,28 @@ class PeersFileTest {
             assertThat(PeersFile.open(directory, RUN).known(Members.B)).isEmpty();
             store.force();
             assertThat(PeersFile.open(directory, RUN).known(Members.B)).contains(B);
+        }
+    }
+
+    @Test
+    void recordsAreReadAndNotedWhileADurableChangeWaitsForTheDisk() throws Exception {
+        try (PeersStore store = PeersStore.open(directory, RUN, failStop)) {
+            CompletableFuture<Void> waits = new CompletableFuture<>();
+            CompletableFuture<Void> disk = new CompletableFuture<>();
+            CompletableFuture<Void> durable = CompletableFuture.runAsync(() -> store.updateDurably(file -> {
+                waits.complete(null);
+                disk.orTimeout(1, TimeUnit.MINUTES).join();
+                return file.formedWith(Map.of(Members.A, FIRST, Members.B, SECOND));
+            }));
+            waits.join();
+
+            store.update(file -> file.with(Members.B, B));
+            assertThat(store.current().formed()).as("not durable yet").isFalse();
+            disk.complete(null);
+            durable.join();
+
+            assertThat(store.current().formed()).isTrue();
+            assertThat(store.current().known(Members.B)).contains(B);
         }
     }
 

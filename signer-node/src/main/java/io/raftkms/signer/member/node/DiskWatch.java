@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
  * never stops a cluster; only a failed write does.
  *
  * <p>An entry is committed only after the leader itself has forced it, so a leader with a slow disk delays every vote,
- * and it still sends heartbeats, so nobody else stands for election.
+ * and it still sends heartbeats, so nobody else stands for election. A leader whose disk hangs gives up by itself, in
+ * {@code StalledLeader}. This class raises the alarm, and keeps leadership away until the disk has proved to be fast.
  *
  * <table>
  * <caption>What happens after a slow fsync</caption>
