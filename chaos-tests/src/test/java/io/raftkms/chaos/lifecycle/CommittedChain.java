@@ -81,6 +81,7 @@ final class CommittedChain implements AutoCloseable {
         result.putObject("node_info").put("network", chainId).put("version", "0.38.26");
         result.putObject("sync_info")
                 .put("latest_block_height", String.valueOf(newest))
+                .put("latest_block_time", time(newest))
                 .put("earliest_block_height", "1")
                 .put("catching_up", false);
         return result;
@@ -89,7 +90,9 @@ final class CommittedChain implements AutoCloseable {
     private ObjectNode commit(HttpExchange exchange) {
         long height = Long.parseLong(exchange.getRequestURI().getQuery().replace("height=", ""));
         ObjectNode result = json.createObjectNode().put("canonical", height < newest);
-        ObjectNode commit = result.putObject("signed_header").putObject("commit");
+        ObjectNode signed = result.putObject("signed_header");
+        signed.putObject("header").put("chain_id", chainId).put("time", time(height));
+        ObjectNode commit = signed.putObject("commit");
         commit.put("height", String.valueOf(height)).put("round", 0);
         ObjectNode block = commit.putObject("block_id").put("hash", BLOCK.hash());
         block.putObject("parts").put("total", BLOCK.total()).put("hash", BLOCK.partHash());
@@ -99,10 +102,14 @@ final class CommittedChain implements AutoCloseable {
         } else {
             vote.put("block_id_flag", 2)
                     .put("validator_address", address)
-                    .put("timestamp", Instant.ofEpochSecond(SECONDS + height).toString())
+                    .put("timestamp", time(height))
                     .put("signature", Base64.getEncoder().encodeToString(sign(height)));
         }
         return result;
+    }
+
+    private static String time(long height) {
+        return Instant.ofEpochSecond(SECONDS + height).toString();
     }
 
     private byte[] sign(long height) {

@@ -23,12 +23,22 @@ public record HeightRoundStep(long height, int round, Step step) implements Comp
         return new HeightRoundStep(height, Integer.MAX_VALUE, Step.PRECOMMIT);
     }
 
+    /** Whether this is the last position of its height. */
+    public boolean endsHeight() {
+        return equals(endOf(height));
+    }
+
+    /** The lowest height that has a position above this one. */
+    public long nextHeight() {
+        return endsHeight() ? height + 1 : height;
+    }
+
     /**
      * This position as a high-water mark in a message. The end of a height comes from an operator's floor or a new
      * chain, not from a signature, so only the height is shown: {@code height 12}.
      */
     public String asMark() {
-        return equals(endOf(height)) ? "height " + height : toString();
+        return endsHeight() ? "height " + height : toString();
     }
 
     @Override

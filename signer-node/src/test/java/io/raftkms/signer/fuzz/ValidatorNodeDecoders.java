@@ -72,7 +72,7 @@ final class ValidatorNodeDecoders {
                         "nodeAnswer",
                         "a validator node's RPC",
                         NodeAnswerDoor::answer,
-                        "signer.common.rpc.NodeRpc",
+                        "signer.common.rpc.NodeAnswer",
                         "signer.common.rpc.ProposalEvents"));
     }
 

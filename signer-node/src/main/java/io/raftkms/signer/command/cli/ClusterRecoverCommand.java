@@ -1,5 +1,7 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.command.cli.NewClusterCommand.NewClusterReport;
 import io.raftkms.signer.command.home.ClusterHomes.ClusterPlan;
 import io.raftkms.signer.command.home.NewFiles;
@@ -10,6 +12,7 @@ import io.raftkms.signer.command.recovery.OldMember.EarlierRecovery;
 import io.raftkms.signer.command.recovery.RecoveryRecord;
 import io.raftkms.signer.command.recovery.RecoveryRecord.RecoveryFile;
 import io.raftkms.signer.command.recovery.RecoverySource;
+import io.raftkms.signer.command.rpc.HaltedChain;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.ExitCode;
@@ -121,6 +124,14 @@ final class ClusterRecoverCommand extends NewClusterCommand {
                     + " terminal for every member not named here.")
     private List<String> fenced = List.of();
 
+    @Option(
+            names = "--chain-waits",
+            description =
+                    "State that the chain of --chain-id is halted and waits for this validator, and that the key has"
+                            + " signed nothing there that neither the sources nor the node of --rpc show. Its keys then get no"
+                            + " margin. Needs --rpc.")
+    private boolean chainWaits;
+
     @Mixin
     private WatchOption watch;
 
@@ -134,15 +145,17 @@ final class ClusterRecoverCommand extends NewClusterCommand {
                 margin >= 1 && margin <= Floors.MAX_MARGIN,
                 "--margin is 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
         List<OldMember> named = namedMembers();
-        watch.watches();
+        require(!watch.watches() || !chainWaits, "a halted chain makes no blocks for --watch-blocks");
+        require(!chainWaits || !watch.addresses().isEmpty(), "--chain-waits needs --rpc");
         require(chainHeight == null || chainHeight >= 1, "--chain-height is 1 or more, not " + chainHeight);
         ClusterPlan plan = plan();
         String chainId = plan.chainId();
         List<RecoverySource> sources = sources();
         Set<String> sealed = new TreeSet<>(sealedSince);
         sealed.remove(NONE);
-        Floors floors = Floors.of(sources, margin).sealing(sealed);
-        requireChain(floors, chainId);
+        Floors withMargin = Floors.of(sources, margin).sealing(sealed);
+        requireChain(withMargin, chainId);
+        Floors floors = forHalt(withMargin, chainId);
         floors.requireAboveChains(sources, environment.clock().instant(), chainId, height(chainId));
 
         List<OldMember> members =
@@ -267,6 +280,34 @@ final class ClusterRecoverCommand extends NewClusterCommand {
         }
     }
 
+    /** Takes the margin away if the operator says that the chain waits; otherwise warns if it would keep a chain halted. */
+    private Floors forHalt(Floors floors, String chainId) {
+        ChainReading chain = new ChainReading(chainId, watch.addresses(), environment.clock(), this::say);
+        if (chainWaits) {
+            HaltedChain halted = chain.haltedUpTo(Long.MAX_VALUE)
+                    .orElseThrow(() -> new CommandException(
+                            MessageCode.CHAIN_NOT_WAITING,
+                            "--rpc does not show that chain " + chainId + " is halted",
+                            "Leave out --chain-waits, or give the address of another node."));
+            say("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
+            return floors.waiting(
+                    chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));
+        }
+        floors.keys().stream()
+                .filter(key -> !key.sealed() && key.key().chainId().equals(chainId))
+                .forEach(key -> WaitingChain.warnIfClosed(
+                        chain,
+                        key.floor(),
+                        Optional.of(address(key.key())),
+                        this::say,
+                        "In that case remove what this command writes, and run it again with --chain-waits."));
+        return floors;
+    }
+
+    private static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+
     /** The chain's height, if the operator or a node knows it: the higher one. */
     private OptionalLong height(String chainId) {
         OptionalLong newest = watch.newest(chainId);
@@ -367,7 +408,7 @@ final class ClusterRecoverCommand extends NewClusterCommand {
     record Result(String file, RecoveryRecord recovery, NewClusterReport.Json cluster) {}
 
     /** Prints the sources, the floors, and the remaining steps. */
-    private static void print(RecoveryRecord record, Path file, NewClusterReport homes, PrintWriter out) {
+    private void print(RecoveryRecord record, Path file, NewClusterReport homes, PrintWriter out) {
         out.println("Recovery of cluster " + record.oldClusterId() + " as " + record.newClusterId());
         for (RecoveryRecord.SourceUsed source : record.sources()) {
             out.println("source   " + source.path() + ": " + source.kind() + " of " + source.member() + ", up to "
@@ -377,9 +418,14 @@ final class ClusterRecoverCommand extends NewClusterCommand {
             out.println("fenced   " + member.member() + ": " + member.how());
         }
         for (RecoveryRecord.KeyFloor key : record.keys()) {
-            out.println("floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below height "
-                    + key.floorHeight() + " (" + key.highest() + " in " + key.highestFrom() + ", and " + record.margin()
-                    + " more)" + (key.sealed() ? "; SEALED, and stays sealed" : "")
+            boolean waits = chainWaits
+                    && !key.sealed()
+                    && key.chainId().equals(homes.plan().chainId());
+            out.println("floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below "
+                    + (key.floorWithin() == null ? "height " + key.floorHeight() : key.floorWithin())
+                    + " (" + key.highest() + " in " + key.highestFrom() + ", and "
+                    + (waits ? "the chain waits)" : record.margin() + " more)")
+                    + (key.sealed() ? "; SEALED, and stays sealed" : "")
                     + (key.pausedBefore() ? "; it was paused: find out why before you resume it" : ""));
         }
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
@@ -406,8 +452,14 @@ final class ClusterRecoverCommand extends NewClusterCommand {
         out.println("  2. Start the new members: raftkms start -c HOME/raftkms.toml");
         out.println("  3. On the leader: raftkms state recover -c HOME/raftkms.toml " + Text.shellWord(file));
         out.println("  4. raftkms cluster status -c HOME/raftkms.toml says that the keys are paused.");
-        out.println("  5. Point the validator node at the new members, and wait until the chain is above the floor.");
+        out.println("  5. Point the validator node at the new members"
+                + (chainWaits ? "." : ", and wait until the chain is above the floor."));
         out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId));
+        if (chainWaits) {
+            out.println("  7. raftkms state raise -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId)
+                    + " --rpc " + Text.shellWord(watch.addresses().get(0)) + " --chain-waits");
+            out.println("  8. Restart the validator node.");
+        }
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
     }
 }

@@ -11,12 +11,19 @@ import io.raftkms.signer.common.config.YubiHsmSettings.YubiHsmAccess;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.MessageCode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Stack;
 import java.util.stream.Stream;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -29,6 +36,7 @@ public final class ConfigurationOption {
     @Option(
             names = {"-c", "--config"},
             paramLabel = "FILE",
+            preprocessor = SameFileAgain.class,
             description =
                     "The member's configuration. Default: RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE, then raftkms.toml"
                             + " or tmkms.toml in the current directory.")
@@ -36,6 +44,27 @@ public final class ConfigurationOption {
 
     ConfigurationOption(Environment environment) {
         this.environment = environment;
+    }
+
+    /** A printed command names its configuration, and so do many aliases. Another file is still an error. */
+    record SameFileAgain(Environment environment) implements IParameterPreprocessor {
+        @Override
+        @SuppressWarnings("JdkObsolete") // picocli's interface
+        public boolean preprocess(
+                Stack<String> arguments, CommandSpec command, ArgSpec option, Map<String, Object> info) {
+            Path earlier = option.getValue();
+            try {
+                if (earlier == null
+                        || arguments.isEmpty()
+                        || !Files.isSameFile(environment.path(earlier), environment.path(Path.of(arguments.peek())))) {
+                    return false;
+                }
+            } catch (IOException | InvalidPathException another) {
+                return false;
+            }
+            arguments.pop();
+            return true;
+        }
     }
 
     /**

@@ -23,6 +23,7 @@ import java.util.List;
  * <tr><td>enrolled, and in the new homes<td>moved
  * <tr><td>enrolled, and not in the new homes<td>refused
  * <tr><td>paused<td>refused: in the new cluster it would not be paused
+ * <tr><td>with a mark that an export refuses as unconfirmed<td>refused: the new cluster would trust it
  * <tr><td>sealed, and not in the new homes<td>left where it is
  * <tr><td>sealed, and this growth intended to seal it, or the operator confirms that no other signer has it<td>moved
  * <tr><td>sealed otherwise<td>refused: another signer may have it
@@ -53,6 +54,7 @@ final class GrowthSeal {
             }
             require(key, inHomes, neverUsedElsewhere);
             requireUsable(key, old.members().get(0).facts());
+            requireConfirmed(key);
             moved.add(key);
         }
         if (moved.isEmpty()) {
@@ -76,6 +78,17 @@ final class GrowthSeal {
                     MessageCode.GROWTH_SEALED_BEFORE,
                     "the key " + key.address() + " of chain " + key.chainId() + " was sealed before this command");
         }
+    }
+
+    /** Before the first key is sealed, so that no growth stops halfway. */
+    private void requireConfirmed(LedgerReport.Key key) {
+        if (key.unconfirmed() != null) {
+            connection.post("/v1/state/export/check", export(key), ExportRequest.class);
+        }
+    }
+
+    private static ExportRequest export(LedgerReport.Key key) {
+        return new ExportRequest(key.chainId(), key.publicKey(), "filepv", true);
     }
 
     private static void requireUsable(LedgerReport.Key key, MemberFacts facts) {
@@ -122,11 +135,8 @@ final class GrowthSeal {
         try {
             for (LedgerReport.Key key : keys) {
                 handover.recordIntentToSeal(key);
-                ExportReport sealed = connection.onLeader(
-                        "/v1/state/export",
-                        new ExportRequest(key.chainId(), key.publicKey(), "filepv", true),
-                        ExportReport.class,
-                        file -> AGAIN);
+                ExportReport sealed =
+                        connection.onLeader("/v1/state/export", export(key), ExportReport.class, file -> AGAIN);
                 done.add(new Handover.Key(
                         key.chainId(),
                         key.publicKey(),

@@ -44,6 +44,10 @@ final class MemberConnection implements AutoCloseable {
         this.client = new AdminClient(configuration.admin().socket());
     }
 
+    Configuration configuration() {
+        return configuration;
+    }
+
     ClusterReport status() {
         return get("/api/status", ClusterReport.class);
     }
@@ -135,7 +139,7 @@ final class MemberConnection implements AutoCloseable {
         }
         try (AdminClient leader = new AdminClient(valid.configuration().admin().socket())) {
             T answer = leader.post(path, body, type, limit.plus(MARGIN));
-            err.println("done by the leader, whose home is beside: " + file);
+            err.println("Ran on the leader, using " + file + ".");
             return Optional.of(answer);
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {

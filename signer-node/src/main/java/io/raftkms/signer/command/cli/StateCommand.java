@@ -3,7 +3,6 @@ package io.raftkms.signer.command.cli;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.command.cli.StateCommand.StateInitCommand;
 import io.raftkms.signer.command.cli.StateCommand.StateLowerCommand;
-import io.raftkms.signer.command.cli.StateCommand.StateRaiseCommand;
 import io.raftkms.signer.command.cli.StateCommand.StateRecoverCommand;
 import io.raftkms.signer.command.cli.StateCommand.StateShowCommand;
 import io.raftkms.signer.command.cli.StateExportCommand.StateVerifyCommand;
@@ -15,14 +14,15 @@ import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.signer.member.admin.AdminApi.EnrolRequest;
 import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.LowerRequest;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
-import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
 import io.raftkms.signer.member.admin.AdminApi.RecoverReport;
 import io.raftkms.signer.member.admin.AdminApi.RecoverRequest;
+import io.raftkms.signer.member.admin.LedgerCommands;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +51,7 @@ import picocli.CommandLine.Spec;
             StateImportCommand.class,
             StateExportCommand.class,
             StateVerifyCommand.class,
+            StateConfirmCommand.class,
             StateRaiseCommand.class,
             StateLowerCommand.class,
             StateFreeCommand.class,
@@ -59,9 +61,7 @@ import picocli.CommandLine.Spec;
         })
 public final class StateCommand extends CommandGroup {
     /** Advice for a key that has signed before, when no file says up to which height. */
-    static final String WITHOUT_STATE_FILE =
-            "raftkms state init --height H, with H above every height that the key can have signed, such as the chain's"
-                    + " current height plus 1000";
+    static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + FirstMarks.ABOVE;
 
     /** Prints what {@code state init} and {@code state import} did. */
     static void print(EnrolmentReport report, PrintWriter out) {
@@ -174,6 +174,7 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected EnrolmentReport ask(MemberConnection connection) {
+            warnIfHalted(connection.configuration());
             return connection.onLeader(
                     "/v1/state/init",
                     request(),
@@ -184,6 +185,18 @@ public final class StateCommand extends CommandGroup {
         @Override
         protected void print(EnrolmentReport report, PrintWriter out) {
             StateCommand.print(report, out);
+        }
+
+        private void warnIfHalted(Configuration configuration) {
+            if (start.floor != null) {
+                Floor floor = start.floor;
+                WaitingChain.warnIfClosed(
+                        ChainReading.of(configuration, key.chainId(), List.of(), environment.clock(), this::say),
+                        LedgerCommands.usage(() -> LedgerCommands.position(floor.height, floor.round, floor.step)),
+                        Optional.empty(),
+                        this::say,
+                        "In that case import the old signer's state file with --chain-waits.");
+            }
         }
 
         private EnrolRequest request() {
@@ -202,70 +215,6 @@ public final class StateCommand extends CommandGroup {
             Floor floor = start.floor;
             return key.arguments() + " --height " + floor.height
                     + (floor.round == null ? "" : " --round " + floor.round + " --step " + floor.step);
-        }
-    }
-
-    /** {@code raftkms state raise}. */
-    @Command(
-            name = "raise",
-            description = {
-                "Raise the high-water mark of an enrolled key: it then signs nothing new at or below the mark. Earlier"
-                        + " signatures are not forgotten."
-            },
-            exitCodeList = {
-                "0:the high-water mark is set",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks this chain",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:the high-water mark is already higher, or the key is sealed or not enrolled",
-                "32:no leader within 10 s, or the outcome is unknown"
-            })
-    static final class StateRaiseCommand extends MemberCommand<MarkReport> {
-        @Mixin
-        private KeyOption key;
-
-        @Mixin
-        private PositionOption position;
-
-        @Option(
-                names = "--chain-waits",
-                description =
-                        "The whole chain stands right above this mark and waits for this validator, and nobody has"
-                                + " signed with its key above the mark. Then votes are signed there at once, instead of after the"
-                                + " chain has confirmed the mark. Restart the validator node afterwards, so that it asks again.")
-        private boolean chainWaits;
-
-        StateRaiseCommand(Environment environment) {
-            super(environment);
-        }
-
-        @Override
-        protected void check(Configuration configuration) {
-            key.requireConfigured(configuration);
-        }
-
-        @Override
-        protected MarkReport ask(MemberConnection connection) {
-            return connection.onLeader(
-                    "/v1/state/raise",
-                    new RaiseRequest(
-                            key.chainId(),
-                            key.publicKey(),
-                            position.height(),
-                            position.round(),
-                            position.step(),
-                            chainWaits),
-                    MarkReport.class,
-                    file -> "raftkms state raise -c " + file + key.arguments() + position.arguments()
-                            + (chainWaits ? " --chain-waits" : ""));
-        }
-
-        @Override
-        protected void print(MarkReport report, PrintWriter out) {
-            out.println("nothing is signed at or below " + Text.mark(report.mark()) + " on chain " + report.chainId());
-            if (report.note() != null) {
-                out.println("note: " + report.note());
-            }
         }
     }
 
@@ -481,7 +430,8 @@ public final class StateCommand extends CommandGroup {
                                             key.keyType(),
                                             key.publicKey(),
                                             key.floorHeight(),
-                                            key.sealed()))
+                                            key.sealed(),
+                                            key.floorWithin()))
                                     .toList()),
                     RecoverReport.class,
                     LIMIT,
@@ -503,8 +453,8 @@ public final class StateCommand extends CommandGroup {
                 out.println("chain " + key.chainId() + ", key " + ConsensusPublicKey.brief(key.publicKey()) + ": "
                         + (key.leftOut() != null
                                 ? "left out"
-                                : key.state() + (key.already() ? " already" : "") + ", nothing at or below height "
-                                        + key.mark().height() + " is signed"));
+                                : key.state() + (key.already() ? " already" : "") + ", nothing at or below "
+                                        + Text.mark(key.mark()) + " is signed"));
             }
             out.println(RecoveryRecord.WARNING);
             out.println("When every old member is destroyed or fenced for good: raftkms resume -c FILE --chain-id ID");
@@ -541,6 +491,17 @@ public final class StateCommand extends CommandGroup {
         /** Null if the option was not given, which is enough for a chain with one key. */
         String publicKey() {
             return publicKey;
+        }
+
+        /** The key in a ledger; empty if it is not enrolled, or if the options fit several keys. */
+        Optional<LedgerReport.Key> in(LedgerReport ledger) {
+            List<LedgerReport.Key> meant = ledger.keys().stream()
+                    .filter(one -> one.chainId().equals(chainId))
+                    .filter(one -> publicKey == null
+                            ? !one.state().equals("sealed")
+                            : one.publicKey().equalsIgnoreCase(publicKey))
+                    .toList();
+            return meant.size() == 1 ? Optional.of(meant.get(0)) : Optional.empty();
         }
 
         /** The same options as command line arguments, to run the command on another member. */

@@ -69,6 +69,12 @@ final class StateExportCommand extends BaseCommand {
     private boolean yes;
 
     @Option(
+            names = "--accept-unconfirmed",
+            description = "Export a mark that the chain has not confirmed. Give this only if you know that the key has"
+                    + " signed nothing above the mark.")
+    private boolean acceptUnconfirmed;
+
+    @Option(
             names = "--out",
             required = true,
             paramLabel = "FILE",
@@ -96,7 +102,7 @@ final class StateExportCommand extends BaseCommand {
             }
             ExportReport report = connection.onLeader(
                     "/v1/state/export",
-                    new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last),
+                    new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, acceptUnconfirmed),
                     ExportReport.class,
                     other -> line(other, form));
             write(file, report);
@@ -136,7 +142,8 @@ final class StateExportCommand extends BaseCommand {
 
     private String line(String configuration, ExportFormat form) {
         return "raftkms state export -c " + configuration + key.arguments() + " --format " + form
-                + (last ? " --final" : "") + (yes ? " --yes" : "") + " --out " + Text.shellWord(out);
+                + (last ? " --final" : "") + (yes ? " --yes" : "") + (acceptUnconfirmed ? " --accept-unconfirmed" : "")
+                + " --out " + Text.shellWord(out);
     }
 
     private ExportFormat form() {
@@ -204,8 +211,8 @@ final class StateExportCommand extends BaseCommand {
                         : "the key can still sign here: do not use the file for another signer");
         if (report.sealed() && report.format().equals(ExportFormat.FILEPV.toString())) {
             to.println(
-                    "put it in the place of the node's data/priv_validator_state.json, which is of height 0 or old, before"
-                            + " the node gets the key");
+                    "Replace the node's data/priv_validator_state.json with this file before the node gets the key: its own"
+                            + " file is outdated, and with that one it can double-sign.");
         }
         if (report.note() != null) {
             to.println("note: " + report.note());
@@ -256,7 +263,17 @@ final class StateExportCommand extends BaseCommand {
             try {
                 Bundle held = SignedBundle.verify(content, authority);
                 Verified verified = new Verified(
-                        held.clusterId(), held.member(), held.madeAt(), held.index(), held.ledgerHash(), held.keys());
+                        held.clusterId(),
+                        held.member(),
+                        held.madeAt(),
+                        held.index(),
+                        held.ledgerHash(),
+                        held.keys(),
+                        held.state().keys().stream()
+                                .filter(key -> key.doubt().isPresent())
+                                .map(key -> key.key().chainId())
+                                .distinct()
+                                .toList());
                 result.print(verified, out -> print(verified, out));
                 return ExitCode.OK.code();
             } catch (IllegalArgumentException e) {
@@ -282,10 +299,19 @@ final class StateExportCommand extends BaseCommand {
                 out.println("chain " + key.chainId() + ", key " + key.address() + ", mark " + key.mark() + ": "
                         + key.use());
             }
+            bundle.unconfirmedChains()
+                    .forEach(chain -> out.println(
+                            "chain " + chain + " had not confirmed its mark: the key may have signed above it"));
         }
 
         /** What {@code --json} prints: the bundle without the encoded ledger. */
         record Verified(
-                String clusterId, String member, String madeAt, long index, String ledgerHash, List<Bundle.Key> keys) {}
+                String clusterId,
+                String member,
+                String madeAt,
+                long index,
+                String ledgerHash,
+                List<Bundle.Key> keys,
+                List<String> unconfirmedChains) {}
     }
 }

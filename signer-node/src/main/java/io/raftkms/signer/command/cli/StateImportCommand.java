@@ -6,23 +6,30 @@ import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.command.cli.GivenStateFiles.Given;
 import io.raftkms.signer.command.cli.StateCommand.KeyOption;
 import io.raftkms.signer.command.cli.Terminal.Question;
 import io.raftkms.signer.command.growth.Handover;
 import io.raftkms.signer.common.config.ConfigurationReading;
+import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.ImportRequest;
+import io.raftkms.signer.member.admin.ConfirmCommands;
+import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
+import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmRequest;
 import java.io.Console;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -75,6 +82,12 @@ final class StateImportCommand extends BaseCommand {
     @Option(names = "--dry-run", description = "Only show what would be done; works on any member.")
     private boolean dryRun;
 
+    @Option(names = "--chain-waits", description = WaitingChain.DESCRIPTION)
+    private boolean chainWaits;
+
+    @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
+    private boolean yes;
+
     @Mixin
     private WatchOption watch;
 
@@ -96,7 +109,7 @@ final class StateImportCommand extends BaseCommand {
     @Override
     public Integer call() {
         require(
-                !watch.given() || !raise,
+                !watch.watches() || !raise,
                 "--raise cannot be combined with a watch: a key that already signs here appears in every block");
         ConfigurationReading.Valid read = config.load();
         key.requireConfigured(read.configuration());
@@ -141,16 +154,55 @@ final class StateImportCommand extends BaseCommand {
             boolean shown = confirm(plan, file, age);
             watch.watch(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()));
             watch.requireAbove(plan);
-            EnrolmentReport report =
-                    connection.onLeader("/v1/state/import", request(content, to, false), EnrolmentReport.class, there);
+            EnrolmentReport report = enrol(connection, request(content, to, false), there);
             result.print(report, out -> {
                 if (!shown) {
                     out.println(described(report, file, age));
                 }
                 StateCommand.print(report, out);
+                if (chainWaits) {
+                    out.println(WaitingChain.RESTART);
+                }
             });
         }
         return ExitCode.OK.code();
+    }
+
+    private EnrolmentReport enrol(MemberConnection connection, ImportRequest request, UnaryOperator<String> there) {
+        Supplier<EnrolmentReport> imported =
+                () -> connection.onLeader("/v1/state/import", request, EnrolmentReport.class, there);
+        if (!chainWaits) {
+            return confirmed(connection, imported.get());
+        }
+        ChainReading chain = ChainReading.of(
+                connection.configuration(), key.chainId(), watch.addresses(), environment.clock(), this::say);
+        WaitingChain waiting = new WaitingChain(connection, key, chain, this::say);
+        Optional<HeightRoundStep> below = waiting.floor(yes);
+        EnrolmentReport report = imported.get();
+        say("The file is imported.");
+        return report.at(waiting.raise(below.orElse(report.mark().position())).mark());
+    }
+
+    /** Gives the addresses of {@code --rpc} to the leader. The import is done, whatever becomes of that. */
+    private EnrolmentReport confirmed(MemberConnection connection, EnrolmentReport report) {
+        if (watch.addresses().isEmpty()) {
+            return report;
+        }
+        List<String> addresses = watch.addresses().stream().map(URI::toString).toList();
+        try {
+            ConfirmReport answer = connection.post(
+                    ConfirmCommands.PATH,
+                    new ConfirmRequest(report.chainId(), report.publicKey(), addresses),
+                    ConfirmReport.class);
+            say(
+                    answer.confirmed()
+                            ? "The chain has confirmed the mark."
+                            : "The leader confirms the mark next: " + answer.waiting());
+        } catch (CommandException refused) {
+            say("note: --rpc does not confirm the mark: "
+                    + refused.failures().get(0).detail());
+        }
+        return report;
     }
 
     /** The key that the member would enrol from this file. */
@@ -165,6 +217,7 @@ final class StateImportCommand extends BaseCommand {
         return "raftkms state import -c " + configuration + key.arguments()
                 + (raise ? " --raise" : "")
                 + (neverUsedElsewhere ? " --never-used-elsewhere" : "")
+                + (chainWaits ? " --chain-waits" : "")
                 + " --old-signer-stopped" + watch.arguments() + " " + Text.shellWord(file);
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.OwnProgram.StartLine;
 import io.raftkms.signer.common.config.Suggestion;
 import io.raftkms.signer.common.message.CommandException;
@@ -38,6 +39,11 @@ final class Text {
     static String mark(LedgerReport.Mark mark) {
         boolean endOfHeight = mark.round() == Integer.MAX_VALUE;
         return endOfHeight ? "height " + mark.height() : mark.height() + "/" + mark.round() + "/" + mark.step();
+    }
+
+    /** A position as the options of a command, with a space before them. */
+    static String positionOptions(HeightRoundStep at) {
+        return " --height " + at.height() + (at.endsHeight() ? "" : " --round " + at.round() + " --step " + at.step());
     }
 
     /** Why a file could not be used, with its path: some of Java's own messages are only the path. */

@@ -28,7 +28,7 @@ import picocli.CommandLine.Spec;
 
 /**
  * {@code --watch-blocks} and {@code --rpc}: watch the chain for another signer of the key before the key signs here.
- * With {@code --rpc} alone, some commands only ask for the chain's height.
+ * With {@code --rpc} alone, commands only read the chain.
  */
 final class WatchOption {
     private static final int MOST = 1000;
@@ -48,19 +48,15 @@ final class WatchOption {
     @Option(
             names = "--rpc",
             paramLabel = "URL",
-            description = "RPC address of a node of the chain, such as http://HOST:26657. If repeated, the watch"
-                    + " continues when one node fails.")
+            description = "RPC address of a node of the chain, such as http://HOST:26657, to check the mark"
+                    + " against. Repeat it, so that one node may fail.")
     private List<URI> rpc = List.of();
 
-    /** Whether the operator asked for a watch. */
-    boolean given() {
-        if (blocks == null && !rpc.isEmpty()) {
-            throw usage("--watch-blocks and --rpc go together");
-        }
-        return watches();
+    List<URI> addresses() {
+        return rpc;
     }
 
-    /** As {@link #given}, for a command that also uses {@code --rpc} alone. */
+    /** Whether the operator asked for a watch. */
     boolean watches() {
         if (blocks != null && rpc.isEmpty()) {
             throw usage("--watch-blocks and --rpc go together");
@@ -77,7 +73,7 @@ final class WatchOption {
 
     /** Watches the chain if the options ask for it; fails with {@link CommandException}. */
     void watch(String chainId, ConsensusPublicKey key) {
-        if (!given()) {
+        if (!watches()) {
             return;
         }
         String address = ConsensusAddress.of(key).hex();
@@ -159,7 +155,7 @@ final class WatchOption {
     /** The same options as command line arguments, to run the command on another member. */
     String arguments() {
         String nodes = rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
-        return given() ? " --watch-blocks " + blocks + nodes : "";
+        return (watches() ? " --watch-blocks " + blocks : "") + nodes;
     }
 
     private List<NodeRpc> nodes() {

@@ -10,6 +10,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Computes floors above everything that was signed according to any source: the maximum over all sources, plus the
@@ -74,6 +76,34 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                         .map(key -> chains.contains(key.key().chainId()) ? key.asSealed() : key)
                         .toList(),
                 unnamed);
+    }
+
+    /**
+     * The same floors, but without a margin on a chain that is halted and waits for this validator.
+     *
+     * @param waitsAt the height that the chain is trying to decide
+     * @param seen the votes that a node has of a key at that height
+     * @throws CommandException {@code CHAIN_NOT_WAITING} if a source shows that a key cannot sign at that height
+     */
+    public Floors waiting(String chainId, long waitsAt, Function<KeyId, List<HeightRoundStep>> seen) {
+        List<RecoveredKey> all = new ArrayList<>();
+        for (RecoveredKey key : keys) {
+            if (key.sealed() || !key.key().chainId().equals(chainId)) {
+                all.add(key);
+                continue;
+            }
+            if (key.highest().nextHeight() > waitsAt) {
+                throw new CommandException(
+                        MessageCode.CHAIN_NOT_WAITING,
+                        "chain " + chainId + " cannot wait for this key at height " + waitsAt + ": " + key.highestFrom()
+                                + " has the mark " + key.highest().asMark());
+            }
+            List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
+            known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
+            all.add(new RecoveredKey(
+                    key.key(), key.highest(), key.highestFrom(), Collections.max(known), false, key.pausedBefore()));
+        }
+        return new Floors(all, unnamed);
     }
 
     /**
@@ -154,7 +184,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                     "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in " + highest.from()
                             + ": " + margin + " heights above that exceed the maximum height");
         }
-        return new RecoveredKey(key.key(), at, highest.from(), at.height() + margin, key.sealed(), key.paused());
+        return new RecoveredKey(
+                key.key(), at, highest.from(), HeightRoundStep.endOf(at.height() + margin), key.sealed(), key.paused());
     }
 
     /**
@@ -162,7 +193,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
      *
      * @param highest highest position in any source
      * @param highestFrom the source with this position
-     * @param floorHeight the key never signs at or below this height, in any round
+     * @param floor the mark with which the key is enrolled; the end of a height, unless the chain waits in that height
      * @param sealed whether a source says that another signer may have the key; it stays sealed then
      * @param pausedBefore whether a source says that the key was paused
      */
@@ -170,16 +201,15 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             KeyId key,
             HeightRoundStep highest,
             Path highestFrom,
-            long floorHeight,
+            HeightRoundStep floor,
             boolean sealed,
             boolean pausedBefore) {
         RecoveredKey asSealed() {
-            return new RecoveredKey(key, highest, highestFrom, floorHeight, true, pausedBefore);
+            return new RecoveredKey(key, highest, highestFrom, floor, true, pausedBefore);
         }
 
-        /** The mark with which the key is enrolled. */
-        public HeightRoundStep floor() {
-            return HeightRoundStep.endOf(floorHeight);
+        public long floorHeight() {
+            return floor.height();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.recovery;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.command.recovery.Floors.RecoveredKey;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
@@ -66,6 +67,8 @@ public record RecoveryRecord(
      * @param publicKey lower-case hex
      * @param highest highest h/r/s in the sources
      * @param highestFrom path of the source with this position
+     * @param floorWithin the floor as h/r/s, if the chain waits in its height; else null, and absent from the file and its
+     *     hash
      */
     public record KeyFloor(
             String chainId,
@@ -75,7 +78,8 @@ public record RecoveryRecord(
             String highestFrom,
             long floorHeight,
             boolean sealed,
-            boolean pausedBefore) {
+            boolean pausedBefore,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String floorWithin) {
         static KeyFloor of(RecoveredKey key) {
             return new KeyFloor(
                     key.key().chainId(),
@@ -85,7 +89,8 @@ public record RecoveryRecord(
                     key.highestFrom().toString(),
                     key.floorHeight(),
                     key.sealed(),
-                    key.pausedBefore());
+                    key.pausedBefore(),
+                    key.floor().endsHeight() ? null : key.floor().toString());
         }
     }
 

@@ -717,26 +717,27 @@ public enum MessageCode {
             "The file says that nothing was ever signed. Importing it would protect nothing.",
             "Find the right file: a node whose key is elsewhere has one of height 0, and tmkms creates one wherever it"
                     + " starts without one. Only for a key that has never signed on the chain: `raftkms state init"
-                    + " --new-chain`. If the right one is lost:"
-                    + " `raftkms state init --height H`, with H above every height that the key can have signed, such"
-                    + " as the chain's current height plus 1000."),
+                    + " --new-chain`. If the right one is lost,"
+                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
+                    + " height of the newest block."),
     IMPORT_FOREIGN(
             2209,
             ExitCode.REFUSED,
             "State file of another key or chain",
             "The last signature in the file is by another key, or for another chain or position. Every validator has a"
                     + " file of this name, and the height of another one says nothing about this key. Nothing was changed.",
-            "Find the file that the signer of this key and chain wrote last. If it is lost: `raftkms state init --height"
-                    + " H`, with H above every height that the key can have signed, such as the chain's current height"
-                    + " plus 1000."),
+            "Find the file that the signer of this key and chain wrote last. If it is lost,"
+                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
+                    + " height of the newest block."),
     STATE_FILE_DAMAGED(
             2205,
             ExitCode.REFUSED,
             "State file damaged",
             "The file is not a state file of CometBFT, tmkms or Horcrux, or contradicts itself.",
             "Copy the file from the old signer again, after stopping it. Do not edit it or use an older copy. If no"
-                    + " intact file exists: `raftkms state init --height H`, with H above every height that the key"
-                    + " can have signed, such as the chain's current height plus 1000."),
+                    + " intact file exists,"
+                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
+                    + " height of the newest block."),
     NOT_CONFIRMED(
             2206,
             ExitCode.REFUSED,
@@ -912,6 +913,20 @@ public enum MessageCode {
             "A member reserved a vote before the node asked for it, and then ended. Only that member can prove that it did"
                     + " not sign the vote.",
             "See the reason. If nothing helps, the validator misses this one vote, and signs the next."),
+    CONFIRMATION_REFUSED(
+            2513,
+            ExitCode.REFUSED,
+            "Mark cannot be confirmed now",
+            "The chain confirms only the mark of a key that is enrolled, not paused and not sealed. It needs an RPC address,"
+                    + " and log entries of version 4.",
+            "See the reason; `raftkms cluster status` names the next step for the chain."),
+    NOT_CONFIRMED_IN_TIME(
+            2514,
+            ExitCode.REFUSED,
+            "Mark not confirmed in time",
+            "The leader has not read two new blocks yet. It keeps trying for as long as it leads.",
+            "If the RPC node fails or is behind, give another one with --rpc. If the chain is halted and waits for this"
+                    + " validator, run `raftkms state raise` with --chain-waits."),
     COPIED_KEY(
             2515,
             ExitCode.UNSAFE,
@@ -920,8 +935,32 @@ public enum MessageCode {
                     + " copied, or the old signer still runs. Two signers can sign twice. The member keeps running;"
                     + " with stop_on_foreign_signature, the key is paused on all members.",
             "Stop the other signer for good. Until it is found, `raftkms pause -c FILE` on any member stops the key"
-                    + " here. With `rpc`, the mark is raised to every signature seen. Before you resume it: `raftkms state raise --height H`, with H above every height that the"
-                    + " other signer can have signed."),
+                    + " here. With `rpc`, the mark is raised to every signature seen. Before you resume it,"
+                    + " wait for three new blocks, and run `raftkms state raise --height H` with the height of the newest block."),
+    CHAIN_NOT_WAITING(
+            2517,
+            ExitCode.REFUSED,
+            "Chain does not wait there",
+            "--chain-waits is only for a chain that is halted, and only for the height at which it is halted. Nothing was"
+                    + " changed.",
+            "A chain that makes blocks confirms the mark: `raftkms cluster status` says how. If it is halted at height H,"
+                    + " give its RPC address with --rpc, or give --height with H minus 1."),
+    HALT_NOT_CONFIRMED(
+            2518,
+            ExitCode.REFUSED,
+            "Mark on a halted chain not confirmed",
+            "On a halted chain, a mark that is too low can cause a double signature, and a mark that is too high can keep"
+                    + " the chain halted. Nothing was changed.",
+            "Check the height, then run the command on a terminal and type the confirmation that it asks for."),
+    MARK_UNCONFIRMED(
+            2519,
+            ExitCode.REFUSED,
+            "Unconfirmed mark not handed over",
+            "The key may have signed above its high-water mark, for example before this member was restored from a backup."
+                    + " The next signer would trust the mark, and could sign twice.",
+            "Let the chain confirm the mark: wait until `raftkms cluster status` shows the chain as signing, or run `raftkms"
+                    + " state confirm` with --rpc. Then run the command again. If the chain is halted, and you know"
+                    + " that the key has signed nothing above the mark, `raftkms state export` takes --accept-unconfirmed."),
     MARK_BELOW_SIGNATURE(
             2516,
             ExitCode.REFUSED,

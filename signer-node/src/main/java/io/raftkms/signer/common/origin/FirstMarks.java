@@ -33,8 +33,9 @@ public final class FirstMarks {
     /** For members whose home is not known. */
     public static final FirstMarks ANY = new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty());
 
-    private static final String ABOVE =
-            "with H above every height that the key can have signed, such as the chain's current height plus 1000";
+    /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
+    public static final String ABOVE =
+            "with the height of the chain's newest block as H, at least three blocks after the last signer was stopped";
 
     private final Optional<HomeOrigin> origin;
     private final Optional<SignedHeights> signed;

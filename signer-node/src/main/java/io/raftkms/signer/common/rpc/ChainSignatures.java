@@ -24,8 +24,6 @@ public final class ChainSignatures {
     static final int MOST_READ = 200;
     /** How often a search asks for one commit before the search fails. */
     static final int ATTEMPTS = 3;
-    /** So many blocks after the newest one, no signer can have voted yet. */
-    private static final int MARGIN = 10;
 
     private final KeyId key;
     private final String address;
@@ -104,11 +102,6 @@ public final class ChainSignatures {
                                 : "sign above " + mark.asMark())
                         + ", and could sign there twice; nothing was changed",
                 "stop every other signer of the key; then " + next);
-    }
-
-    /** A height that no signer can have reached yet, as an argument, with the reason for it. */
-    public static String safeHeight(Search found) {
-        return "--height " + (found.newest() + MARGIN) + " (the chain is at " + found.newest() + ")";
     }
 
     /** The note for an answer that a search could not confirm. */

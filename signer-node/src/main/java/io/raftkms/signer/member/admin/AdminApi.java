@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.Json;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
@@ -26,6 +27,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -148,6 +150,11 @@ public final class AdminApi {
             return new EnrolmentReport(chainId, publicKey, mark, action, done, already, file, all);
         }
 
+        /** The same report after the mark was raised further. */
+        public EnrolmentReport at(LedgerReport.Mark raised) {
+            return new EnrolmentReport(chainId, publicKey, raised, action, done, already, file, note);
+        }
+
         EnrolmentReport notDone() {
             return new EnrolmentReport(chainId, publicKey, mark, action, false, already, file, note);
         }
@@ -158,8 +165,15 @@ public final class AdminApi {
      *
      * @param format name of an {@link io.raftkms.signer.common.export.SealedFile.ExportFormat}
      * @param last whether to seal the key first, so that another signer may continue from the file
+     * @param acceptUnconfirmed whether the operator vouches for a mark that the chain has not confirmed
      */
-    public record ExportRequest(String chainId, String publicKey, String format, boolean last) {}
+    public record ExportRequest(
+            String chainId, String publicKey, String format, boolean last, boolean acceptUnconfirmed) {
+        /** For a confirmed mark. */
+        public ExportRequest(String chainId, String publicKey, String format, boolean last) {
+            this(chainId, publicKey, format, last, false);
+        }
+    }
 
     /**
      * The result of an export.
@@ -188,8 +202,21 @@ public final class AdminApi {
          * @param keyType name of a {@link io.raftkms.protocol.KeyType}
          * @param floorHeight the key never signs at or below this height, in any round
          * @param sealed whether to seal the key once it is enrolled
+         * @param floorWithin a position in that height as {@code 7/0/prevote}, above which the key signs because the chain
+         *     waits there; else null
          */
-        public record Key(String chainId, String keyType, String publicKey, long floorHeight, boolean sealed) {}
+        public record Key(
+                String chainId,
+                String keyType,
+                String publicKey,
+                long floorHeight,
+                boolean sealed,
+                String floorWithin) {
+            /** With a floor at the end of its height. */
+            public Key(String chainId, String keyType, String publicKey, long floorHeight, boolean sealed) {
+                this(chainId, keyType, publicKey, floorHeight, sealed, null);
+            }
+        }
     }
 
     /**
@@ -216,10 +243,22 @@ public final class AdminApi {
      * Body of {@code POST /v1/state/raise}.
      *
      * @param height the new mark: the end of this height or, with round and step, that position
-     * @param chainWaits whether the chain stands right above the mark and waits for this validator
+     * @param chainWaits whether the chain is halted right above this position and waits for this validator
      */
     public record RaiseRequest(
-            String chainId, String publicKey, Long height, Integer round, String step, boolean chainWaits) {}
+            String chainId, String publicKey, Long height, Integer round, String step, boolean chainWaits) {
+        public static RaiseRequest of(String chainId, String publicKey, HeightRoundStep mark, boolean chainWaits) {
+            return mark.endsHeight()
+                    ? new RaiseRequest(chainId, publicKey, mark.height(), null, null, chainWaits)
+                    : new RaiseRequest(
+                            chainId,
+                            publicKey,
+                            mark.height(),
+                            mark.round(),
+                            mark.step().toString(),
+                            chainWaits);
+        }
+    }
 
     /**
      * Body of {@code POST /v1/state/lower}.
@@ -482,6 +521,10 @@ public final class AdminApi {
         public record Mark(long height, int round, String step) {
             static Mark of(HeightRoundStep at) {
                 return new Mark(at.height(), at.round(), at.step().toString());
+            }
+
+            public HeightRoundStep position() {
+                return new HeightRoundStep(height, round, Step.valueOf(step.toUpperCase(Locale.ROOT)));
             }
         }
 

@@ -159,7 +159,8 @@ public final class CommandForwarding implements RouteGroup {
         static final int MAX_ANSWER = 768 * 1024;
 
         private static final String IMPORT = "/v1/state/import";
-        private static final Set<String> FROM_VOTERS = Set.of("/v1/state/init", IMPORT, "/v1/resume");
+        private static final Set<String> FROM_VOTERS =
+                Set.of("/v1/state/init", IMPORT, ConfirmCommands.PATH, "/v1/resume");
         private static final Set<String> FROM_MEMBERS = Set.of(
                 "/v1/state/raise",
                 "/v1/state/export",

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
@@ -22,6 +23,8 @@ import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.vertx.ext.web.Router;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -30,6 +33,10 @@ import java.util.function.Supplier;
  * Exports, on the leader: {@code POST /v1/state/export} of {@link ExportRequest} to {@link ExportReport}. A file that
  * another signer can read is only ever made from a sealed key. The seal is committed first; repeating the call gives
  * the file again.
+ *
+ * <p>Such a file cannot say that its mark is unconfirmed, and the next signer trusts it. So an unconfirmed mark is
+ * refused, unless it is still the one that the key was enrolled with: then the file holds only what the operator gave. A
+ * bundle holds the whole state, and is never refused.
  */
 public final class ExportCommands implements RouteGroup {
     /** Signs the bytes that were reserved at a mark once more. */
@@ -73,15 +80,27 @@ public final class ExportCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
+        AdminRoutes.post(router, "/v1/state/export/check", ExportRequest.class, this::check);
         AdminRoutes.post(router, "/v1/state/export", ExportRequest.class, this::export);
+    }
+
+    /** Fails if {@link #export} would refuse the key's mark as unconfirmed; changes nothing, and works on any member. */
+    public CompletableFuture<ExportRequest> check(ExportRequest request) {
+        requireTransferable(
+                ledger.configuredOrEnrolled(request.chainId(), request.publicKey()), format(request), request);
+        return CompletableFuture.completedFuture(request);
+    }
+
+    private static ExportFormat format(ExportRequest request) {
+        return ExportFormat.named(String.valueOf(request.format()))
+                .orElseThrow(
+                        () -> new CommandException(MessageCode.USAGE, "--format is one of " + ExportFormat.names()));
     }
 
     /** Fails with {@link CommandException}. */
     public CompletableFuture<ExportReport> export(ExportRequest request) {
         KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
-        ExportFormat format = ExportFormat.named(String.valueOf(request.format()))
-                .orElseThrow(
-                        () -> new CommandException(MessageCode.USAGE, "--format is one of " + ExportFormat.names()));
+        ExportFormat format = format(request);
         if (format.readByOtherSigners() && !request.last()) {
             throw new CommandException(
                     MessageCode.EXPORT_NOT_FINAL, "the key of chain " + key.chainId() + " can still sign here");
@@ -90,6 +109,7 @@ public final class ExportCommands implements RouteGroup {
         if (!request.last()) {
             return CompletableFuture.completedFuture(bundle(key, false));
         }
+        requireTransferable(key, format, request);
         return requireKey(key, format)
                 .thenCompose(able -> beforeSeal.get())
                 .thenCompose(ready -> ledger.submit(new Command.Seal(key)))
@@ -97,8 +117,26 @@ public final class ExportCommands implements RouteGroup {
                     if (answer instanceof Answer.Refused refused) {
                         throw new CommandException(MessageCode.EXPORT_REFUSED, refused.reason());
                     }
+                    requireTransferable(key, format, request);
                     return sealed(key, format, ((Answer.Sealed) answer).already());
                 });
+    }
+
+    private void requireTransferable(KeyId key, ExportFormat format, ExportRequest request) {
+        if (format.readByOtherSigners() && !request.acceptUnconfirmed()) {
+            member.ledger().key(key).filter(state -> !isTransferable(state)).ifPresent(state -> {
+                throw new CommandException(
+                        MessageCode.MARK_UNCONFIRMED,
+                        "chain " + key.chainId() + " has not confirmed the high-water mark "
+                                + state.mark().asMark()
+                                + (state.sealed() ? ", and the key is sealed" : "; nothing was sealed"));
+            });
+        }
+    }
+
+    /** Whether another signer may continue from the mark of this key. */
+    private static boolean isTransferable(KeyState state) {
+        return state.doubt().stream().allMatch(doubt -> doubt.trust() != Doubt.Trust.NONE && state.unused());
     }
 
     /**
@@ -165,10 +203,16 @@ public final class ExportCommands implements RouteGroup {
     }
 
     private ExportReport report(KeyId key, ExportFormat format, SealedFile file, boolean already, byte[] content) {
-        String note = already
-                ? "the key was already sealed: if another signer has continued from an earlier export, this file is"
-                        + " outdated and must not be used"
-                : null;
+        List<String> notes = new ArrayList<>();
+        if (already) {
+            notes.add("the key was already sealed: if another signer has continued from an earlier export, this file is"
+                    + " outdated and must not be used");
+        }
+        if (member.ledger().key(key).flatMap(KeyState::doubt).isPresent()) {
+            notes.add("the chain has not confirmed this mark: if the key has signed above it elsewhere, the next signer"
+                    + " can sign twice");
+        }
+        String note = notes.isEmpty() ? null : String.join("; ", notes);
         return new ExportReport(
                 key.chainId(),
                 key.publicKey().hex(),

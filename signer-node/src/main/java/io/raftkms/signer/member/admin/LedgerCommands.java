@@ -251,7 +251,9 @@ public final class LedgerCommands implements RouteGroup {
 
     public CompletableFuture<MarkReport> raise(RaiseRequest request) {
         KeyId key = key(request.chainId(), request.publicKey());
-        Enrolment.Floor floor = usage(() -> floor(request.height(), request.round(), request.step()));
+        HeightRoundStep asked = usage(() -> position(request.height(), request.round(), request.step()));
+        Enrolment.Floor floor = usage(
+                () -> new Enrolment.Floor(request.chainWaits() ? waitingMark(key, asked) : asked, Optional.empty()));
         // Before an upgrade is final, a mark cannot be in doubt until the chain confirms it.
         boolean doubt = request.chainWaits() && member.ledger().version() >= KnownVersions.firstWithUnconfirmedMarks();
         requireLeader();
@@ -259,6 +261,15 @@ public final class LedgerCommands implements RouteGroup {
             Answer.Raised raised = (Answer.Raised) accepted(answer, MessageCode.RAISE_REFUSED);
             return MarkReport.of(key, raised.mark(), 0, raised.already()).with(unread);
         });
+    }
+
+    /** The key may have signed already at the height at which the chain waits; then its mark stays where it is. */
+    private HeightRoundStep waitingMark(KeyId key, HeightRoundStep asked) {
+        return member.ledger()
+                .key(key)
+                .map(KeyState::mark)
+                .filter(mark -> mark.compareTo(asked) > 0 && mark.nextHeight() == asked.nextHeight())
+                .orElse(asked);
     }
 
     public CompletableFuture<MarkReport> lower(LowerRequest request) {
@@ -396,7 +407,7 @@ public final class LedgerCommands implements RouteGroup {
      *
      * @throws IllegalArgumentException saying which option is wrong
      */
-    static HeightRoundStep position(Long height, Integer round, String step) {
+    public static HeightRoundStep position(Long height, Integer round, String step) {
         if (height == null) {
             throw new IllegalArgumentException("give --height");
         }
@@ -417,7 +428,8 @@ public final class LedgerCommands implements RouteGroup {
                         () -> new IllegalArgumentException("--step is proposal, prevote or precommit, not " + step));
     }
 
-    static <T> T usage(Supplier<T> value) {
+    /** The value, or {@code USAGE} with the message of its {@link IllegalArgumentException}. */
+    public static <T> T usage(Supplier<T> value) {
         try {
             return value.get();
         } catch (IllegalArgumentException e) {

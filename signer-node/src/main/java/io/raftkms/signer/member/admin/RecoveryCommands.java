@@ -13,6 +13,7 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.message.PositionText;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.RecoverReport;
 import io.raftkms.signer.member.admin.AdminApi.RecoverRequest;
@@ -99,9 +100,15 @@ public final class RecoveryCommands implements RouteGroup {
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("no key type is " + key.keyType()));
         ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(key.publicKey()));
+        HeightRoundStep floor = key.floorWithin() == null
+                ? HeightRoundStep.endOf(key.floorHeight())
+                : PositionText.read(key.floorWithin())
+                        .filter(at -> at.height() == key.floorHeight())
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(key.floorWithin() + " is not in the floor's height"));
         return new RequestedKey(
                 new KeyId(key.chainId(), new ConsensusPublicKey(type, bytes)),
-                new Enrolment.Floor(HeightRoundStep.endOf(key.floorHeight()), Optional.empty()),
+                new Enrolment.Floor(floor, Optional.empty()),
                 key.sealed());
     }
 

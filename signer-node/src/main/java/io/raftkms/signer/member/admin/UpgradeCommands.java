@@ -124,13 +124,15 @@ public final class UpgradeCommands implements RouteGroup {
         }
 
         /**
-         * Whether a member says that its program does not know the version. One that is silent does not count: if it were
-         * older, it would end at the first such entry, before it signs.
+         * The newest version that no member says it does not know. One that is silent does not count: if it were older, it
+         * would exit at the first such entry, before it signs.
          */
-        CompletableFuture<Boolean> anyIsOlderThan(int version) {
+        CompletableFuture<Integer> common() {
             return answers()
                     .thenApply(answers -> answers.stream()
-                            .anyMatch(answer -> answer.silence().isEmpty() && answer.known() < version));
+                            .filter(answer -> answer.silence().isEmpty())
+                            .map(Answer::known)
+                            .reduce(newest, Math::min));
         }
 
         private CompletableFuture<List<Answer>> answers() {
@@ -222,14 +224,14 @@ public final class UpgradeCommands implements RouteGroup {
         }
 
         /**
-         * The command that upgrades the ledger for its first enrolment. Empty while a member runs an older release that can
-         * read the enrolment.
+         * The command that upgrades the ledger for its first enrolment. Empty while a member runs a release without
+         * unconfirmed marks that can read the enrolment.
          */
         CompletableFuture<Optional<Command>> commandBefore(Command.Enrol enrolment) {
-            int newest = KnownVersions.newest();
-            return versions.anyIsOlderThan(newest).thenCompose(older -> {
-                if (!older) {
-                    return CompletableFuture.completedFuture(Optional.of(new Command.FinalizeUpgrade(newest)));
+            return versions.common().thenCompose(common -> {
+                if (common >= KnownVersions.firstWithUnconfirmedMarks()
+                        && common > member.ledger().version()) {
+                    return CompletableFuture.completedFuture(Optional.of(new Command.FinalizeUpgrade(common)));
                 }
                 int needed = enrolment.firstVersion();
                 if (!isNeededFor(enrolment)) {
@@ -245,16 +247,16 @@ public final class UpgradeCommands implements RouteGroup {
         }
     }
 
-    /** On the leader of a cluster that has keys from before the rule for marks in doubt: that it lacks this rule. */
+    /** On the leader of a cluster that has keys from before the newest rule for marks: what it lacks. */
     public static Optional<String> warning(ClusterMember member) {
         LedgerState ledger = member.ledger();
-        boolean lacks = member.leadership().ready()
-                && !ledger.keys().isEmpty()
-                && ledger.version() < KnownVersions.firstWithUnconfirmedMarks();
-        return lacks
-                ? Optional.of(
-                        "an imported or raised mark is believed without the chain's confirmation until the upgrade"
-                                + " is final: raftkms cluster finalize-upgrade -c FILE, once all members run this release")
-                : Optional.empty();
+        if (!member.leadership().ready() || ledger.keys().isEmpty() || ledger.hasConfirmations()) {
+            return Optional.empty();
+        }
+        String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
+                ? "an imported or raised mark is believed without the chain's confirmation"
+                : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
+        return Optional.of(lacks + " until the upgrade is final: raftkms cluster finalize-upgrade -c FILE, once all"
+                + " members run this release");
     }
 }

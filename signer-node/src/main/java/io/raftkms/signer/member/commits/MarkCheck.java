@@ -10,8 +10,8 @@ import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.rpc.ChainRpc;
 import io.raftkms.signer.common.rpc.ChainSignatures;
-import io.raftkms.signer.common.rpc.NodeRpc;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,6 +42,8 @@ public final class MarkCheck {
     private static final Duration LIMIT = Duration.ofSeconds(4);
 
     private static final Duration CALL = Duration.ofSeconds(2);
+
+    private static final int QUIET_BLOCKS = 3;
 
     private final ClusterMember member;
     private final Supplier<List<ChainSettings>> configured;
@@ -113,8 +115,8 @@ public final class MarkCheck {
     private Optional<String> check(KeyId key, HeightRoundStep mark, CommitSettings commits) {
         try {
             ChainSignatures signatures = new ChainSignatures(key);
-            ChainSignatures.Search found =
-                    signatures.search(new NodeRpc(commits.rpc(), CALL), resulting(key, mark), LIMIT, nanoTime);
+            ChainSignatures.Search found = signatures.search(
+                    new ChainRpc(key.chainId(), commits.addresses(), CALL), resulting(key, mark), LIMIT, nanoTime);
             if (found.highest().isPresent()
                     && isBelow(key, mark, found.highest().get())) {
                 throw signatures.refusal(resulting(key, mark), found, next(key, found));
@@ -132,9 +134,13 @@ public final class MarkCheck {
         if (state.filter(KeyState::sealed).isPresent()) {
             return file + "; if it is lost, leave the key sealed here";
         }
-        String chain = " --chain-id " + key.chainId() + " " + ChainSignatures.safeHeight(found);
+        // No margin: the chain may wait for this validator at the next height.
+        String chain = " --chain-id " + key.chainId() + " --height " + found.newest();
         if (state.isEmpty()) {
-            return file + ", or if it is lost: raftkms state init" + chain;
+            // Right above a first mark the key signs at once, so the other signer must have stopped some blocks ago.
+            return found.newest() - found.highest().orElseThrow().height() < QUIET_BLOCKS
+                    ? file + ", or if it is lost: wait for " + QUIET_BLOCKS + " new blocks, and run this command again"
+                    : file + ", or if it is lost: raftkms state init" + chain;
         }
         String lowered = state.get().lowering().isEmpty()
                 ? ""

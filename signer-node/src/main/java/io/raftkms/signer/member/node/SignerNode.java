@@ -45,6 +45,7 @@ import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterView;
 import io.raftkms.signer.member.admin.CommandForwarding;
 import io.raftkms.signer.member.admin.CommandForwarding.ForwardedCommands;
+import io.raftkms.signer.member.admin.ConfirmCommands;
 import io.raftkms.signer.member.admin.ExportCommands;
 import io.raftkms.signer.member.admin.GroupCommands;
 import io.raftkms.signer.member.admin.GuessCommands;
@@ -62,6 +63,7 @@ import io.raftkms.signer.member.audit.AuditLog;
 import io.raftkms.signer.member.audit.AuditLog.AuditOwner;
 import io.raftkms.signer.member.commits.CommitWatch;
 import io.raftkms.signer.member.commits.MarkCheck;
+import io.raftkms.signer.member.commits.MarkConfirmations;
 import io.raftkms.signer.member.commits.ProposalWatch;
 import io.raftkms.signer.member.commits.VotingShare;
 import io.raftkms.signer.member.metrics.MetricFamily;
@@ -298,6 +300,10 @@ public final class SignerNode implements AutoCloseable {
                 clock,
                 System::nanoTime);
         member.beforeHandover(guesses::beforeHandover);
+        ExecutorService chainReaders = Executors.newCachedThreadPool(DaemonThreads.named("mark-confirmation"));
+        open.push(chainReaders::shutdownNow);
+        MarkConfirmations confirmations =
+                new MarkConfirmations(member, keys::chains, chainReaders, clock, System::nanoTime);
         LeaderSigning signing = new LeaderSigning(
                 member,
                 release,
@@ -306,6 +312,7 @@ public final class SignerNode implements AutoCloseable {
                 metrics,
                 origins,
                 keys::allowsRawBytes,
+                confirmations::counts,
                 guesses,
                 ticks);
         ShownKeys shown = new ShownKeys(member, () -> keys.current().offer());
@@ -404,7 +411,8 @@ public final class SignerNode implements AutoCloseable {
                         drills.running(),
                         shares.status().facts()),
                 certificateWatch.facts(),
-                commits.warnings(),
+                Stream.concat(confirmations.warnings().stream(), commits.warnings().stream())
+                        .toList(),
                 clock.millis(),
                 Stream.of(
                                 keys.warnings().stream(),
@@ -481,6 +489,7 @@ public final class SignerNode implements AutoCloseable {
                         router -> peers.serve(new ForwardedCommands(member, commands, router, forwarded)),
                         new RecoveryCommands(member, commands, settings.clusterId(), keys::ids),
                         commands,
+                        new ConfirmCommands(member, commands, confirmations),
                         new ExportCommands(
                                 member,
                                 commands,
@@ -520,6 +529,7 @@ public final class SignerNode implements AutoCloseable {
                         commits.check();
                     });
             PeriodicCheck.start(checks, CommitWatch.CHECK_INTERVAL, "the watch for proposals", proposals::check);
+            PeriodicCheck.start(checks, CommitWatch.CHECK_INTERVAL, "the confirmation of marks", confirmations::check);
             opened(new WarmUp(member, new Rehearsal(random), warmUp));
         }
         started = true;

@@ -41,6 +41,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -79,6 +80,7 @@ public final class LeaderSigning {
     private final PhaseTimes times;
     private final RequestOrigins origins;
     private final Predicate<String> rawBytes;
+    private final BiPredicate<KeyState, Reservation> evidence;
     private final Guesses guesses;
     private final ScheduledExecutorService later;
 
@@ -106,6 +108,7 @@ public final class LeaderSigning {
      * @param times receives how long commits take
      * @param origins receives which member asked
      * @param rawBytes whether the configuration of this member allows Celestia's raw bytes on a chain
+     * @param evidence whether a request counts as evidence of where its chain is; must return at once
      * @param guesses reserves what a node will ask for next
      * @param later runs what a signature does not have to wait for
      */
@@ -117,6 +120,7 @@ public final class LeaderSigning {
             PhaseTimes times,
             RequestOrigins origins,
             Predicate<String> rawBytes,
+            BiPredicate<KeyState, Reservation> evidence,
             Guesses guesses,
             ScheduledExecutorService later) {
         this.member = member;
@@ -126,6 +130,7 @@ public final class LeaderSigning {
         this.times = times;
         this.origins = origins;
         this.rawBytes = rawBytes;
+        this.evidence = evidence;
         this.guesses = guesses;
         this.later = later;
     }
@@ -188,9 +193,11 @@ public final class LeaderSigning {
                     request.key(), request.validator(), request.reservation(), applied.get(), ledger));
             return release.resultOf(request, applied.get(), remaining);
         }
-        // The log names the node's connection only where it can confirm a mark: see Doubt.
-        boolean doubted = ledger.key(request.key()).flatMap(KeyState::doubt).isPresent();
-        long connection = doubted ? request.connection() : 0;
+        // The log names the node's connection only where it can confirm a mark: see NodeEvidence.
+        boolean counts = ledger.key(request.key())
+                .filter(state -> evidence.test(state, request.reservation()))
+                .isPresent();
+        long connection = counts ? request.connection() : 0;
         Command.Reserve command = new Command.Reserve(request.key(), request.reservation(), connection);
         return guesses.reserve(command).thenCompose(outcome -> {
             if (outcome instanceof Submission.NoOutcome unknown) {

@@ -9,17 +9,21 @@ import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.Identity;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.command.recovery.RecoveryRecord;
 import io.raftkms.signer.command.recovery.RecoveryRecord.RecoveryFile;
 import io.raftkms.signer.common.origin.FirstMarks;
+import io.raftkms.signer.common.rpc.FakeNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -186,6 +190,44 @@ class ClusterRecoverCommandTest {
                 "RK-2557",
                 "no source knows a key on chain chain-7 of --chain-id",
                 "chain-1");
+    }
+
+    @Test
+    void aMarginOnAHaltedChainIsWarnedOf() throws Exception {
+        survivor("a", "old-1", 499, false);
+        String address = ConsensusAddress.of(KEY.publicKey()).hex();
+        try (FakeNode node = new FakeNode("chain-1", address)) {
+            node.hasOnePartOf(2);
+            node.haltsAfter(500);
+            node.times(500, CommandRun.NOW.minusSeconds(60), Duration.ofMillis(100));
+            node.hasVote(address, 501, 0, Step.PREVOTE);
+            String rpc = node.uri().toString();
+
+            assertThat(recover("--from", "a", "--rpc", rpc, "--fenced", "a=disk shredded by ops", "--margin", "1000")
+                            .err())
+                    .contains("halted at height 501", "50 % of the voting power", "--chain-waits");
+        }
+    }
+
+    @Test
+    void aChainThatWaitsGetsTheLastKnownVoteAsItsFloor() throws Exception {
+        survivor("a", "old-1", 499, false);
+        String address = ConsensusAddress.of(KEY.publicKey()).hex();
+        try (FakeNode node = new FakeNode("chain-1", address)) {
+            String[] options = {
+                "--from", "a", "--rpc", node.uri().toString(), "--fenced", "a=disk shredded", "--chain-waits"
+            };
+            assertRefused(recover(options), 22, "RK-2517");
+            node.haltsAfter(500);
+            node.times(500, CommandRun.NOW.minusSeconds(60), Duration.ofMillis(100));
+            node.hasVote(address, 501, 0, Step.PREVOTE);
+
+            assertThat(recover(options).out()).contains("nothing at or below 501/0/prevote", "--chain-waits");
+        }
+        assertThat(RecoveryFile.decode(Files.readAllBytes(directory.resolve("new/recovery.json")))
+                        .keys())
+                .extracting(RecoveryRecord.KeyFloor::floorWithin)
+                .containsExactly("501/0/prevote");
     }
 
     private void assertRefused(CommandRun run, int exitCode, String... texts) {

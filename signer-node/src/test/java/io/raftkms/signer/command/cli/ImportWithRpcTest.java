@@ -12,6 +12,8 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.rpc.FakeNode;
 import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.ConfirmCommands;
+import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
 import io.raftkms.signer.member.signing.Requests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +66,7 @@ class ImportWithRpcTest {
         CommandRun run = imports(90);
 
         assertThat(run.exitCode()).as(run.err()).isZero();
+        assertThat(run.err()).contains("The chain has confirmed the mark.");
     }
 
     @Test
@@ -100,8 +103,13 @@ class ImportWithRpcTest {
                 false,
                 "of a node",
                 null);
-        Map<String, Object> answers =
-                Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/state/import", plan);
+        Map<String, Object> answers = Map.of(
+                "/api/status",
+                SampleStatus.ready("00", "admitted"),
+                "/v1/state/import",
+                plan,
+                ConfirmCommands.PATH,
+                new ConfirmReport("chain-1", plan.publicKey(), plan.mark(), true, null));
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), answers)) {
             return CommandRun.line(
                     directory,

@@ -62,7 +62,7 @@ class RefusedFilesTest {
                 List.of(),
                 List.of(),
                 List.of(new RecoveryRecord.KeyFloor(
-                        "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false)),
+                        "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null)),
                 List.of());
         String text = new String(RecoveryFile.encode(record), StandardCharsets.UTF_8);
         Files.writeString(directory.resolve("recovery.json"), text.replace("57", "56"));

@@ -21,7 +21,9 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.command.recovery.RecoverySource.SeenKey;
+import io.raftkms.signer.member.signing.Requests;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
@@ -97,6 +99,30 @@ class LedgerWalkTest {
         accept(walk, new Command.Unseal(KEY, new Enrolment.Floor(HeightRoundStep.endOf(20), Optional.empty()), false));
         assertThat(only(walk).sealed()).isFalse();
         assertThat(only(walk).highest().height()).isEqualTo(20);
+    }
+
+    /** The refused precommits are what lets the later votes be reserved. */
+    @Test
+    void votesAfterTheNodeHasConfirmedAMarkAreSeen() {
+        LedgerWalk walk = new LedgerWalk(Optional.empty(), false);
+        List<Command> commands = List.of(
+                new Command.FinalizeUpgrade(3),
+                ENROL,
+                forBlock(Step.PRECOMMIT, 70),
+                forBlock(Step.PRECOMMIT, 71),
+                forBlock(Step.PREVOTE, 72),
+                forBlock(Step.PREVOTE, 90));
+
+        commands.forEach(command -> walk.accept(new LogInspection.LoggedEntry(
+                new LogPosition(1, index++), "command", Optional.of(new Entry(3, command)), Optional.empty())));
+
+        assertThat(only(walk).highest().height()).isEqualTo(90);
+    }
+
+    private static Command forBlock(Step step, long height) {
+        Vote vote = new Vote(step.messageType(), height, 0, Requests.BLOCK, Instant.EPOCH, ByteString.EMPTY);
+        return new Command.Reserve(
+                KEY, new Reservation(new HeightRoundStep(height, 0, step), SignBytes.vote(CHAIN, vote)), 1);
     }
 
     private static SeenKey only(LedgerWalk walk) {

@@ -19,12 +19,20 @@ class RecoveryFileTest {
             false,
             List.of(new RecoveryRecord.SourceUsed("old/a", "data directory", "a#00", "ff", "entry 7", List.of())),
             List.of(new RecoveryRecord.Fenced("a#00", "disk shredded", List.of("10.0.0.1:26671: refused"))),
-            List.of(new RecoveryRecord.KeyFloor("chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false)),
+            List.of(new RecoveryRecord.KeyFloor(
+                    "chain-1", "ed25519", "aa", "7/0/prevote", "old/a", 57, true, false, null)),
             List.of());
 
     @Test
     void recordIsReadBackAsItWasWritten() {
         assertThat(RecoveryFile.decode(RecoveryFile.encode(RECORD))).isEqualTo(RECORD);
+    }
+
+    /** The hash covers the JSON form, so a new field would make every earlier file look changed. */
+    @Test
+    void aFloorAtTheEndOfAHeightHasTheFormOfEarlierReleases() {
+        assertThat(new String(RecoveryFile.encode(RECORD), StandardCharsets.UTF_8))
+                .doesNotContain("floor_within");
     }
 
     @Test

@@ -71,7 +71,7 @@ class MarkCheckTest {
                     .contains("the commit of block 480 on chain chain-1 has a signature of ", "above height 300");
             assertThat(failure.toDo().orElseThrow())
                     .contains("import the state file that the last one wrote")
-                    .endsWith("raftkms state init --chain-id chain-1 --height 510 (the chain is at 500)");
+                    .endsWith("raftkms state init --chain-id chain-1 --height 500");
         });
         assertThat(member.submitted).isEmpty();
     }
@@ -138,7 +138,7 @@ class MarkCheckTest {
 
         assertThatThrownBy(() -> check.require(RESUME).join())
                 .satisfies(failed -> assertThat(failure(failed).toDo().orElseThrow())
-                        .contains("raftkms state raise --chain-id chain-1 --height 510"));
+                        .contains("raftkms state raise --chain-id chain-1 --height 500"));
         assertThat(check.require(new Command.Resume(new KeySelection.Chain("chain-2")))
                         .join())
                 .isEmpty();

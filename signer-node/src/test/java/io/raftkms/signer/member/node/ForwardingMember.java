@@ -72,6 +72,7 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                 PhaseTimes.NONE,
                 new RequestOrigins(System::nanoTime),
                 chain -> false,
+                (state, request) -> state.doubt().isPresent(),
                 new Guesses(
                         member,
                         chain -> false,

@@ -255,6 +255,7 @@ class RawBytesSigningTest {
                 PhaseTimes.NONE,
                 new RequestOrigins(member.nanos::get),
                 chain -> true,
+                (state, request) -> state.doubt().isPresent(),
                 member.guesses,
                 member.scheduler);
     }

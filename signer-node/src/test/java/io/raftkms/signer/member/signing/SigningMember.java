@@ -66,6 +66,7 @@ final class SigningMember {
             PhaseTimes.NONE,
             new RequestOrigins(nanos::get),
             rawBytes::contains,
+            (state, request) -> state.doubt().isPresent(),
             guesses,
             scheduler);
     final ClusterSignatureService service = new ClusterSignatureService(

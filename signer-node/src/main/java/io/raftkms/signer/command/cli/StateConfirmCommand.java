@@ -1,0 +1,94 @@
+package io.raftkms.signer.command.cli;
+
+import io.raftkms.signer.command.cli.StateCommand.KeyOption;
+import io.raftkms.signer.common.config.Configuration;
+import io.raftkms.signer.common.message.CommandException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.ConfirmCommands;
+import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
+import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmRequest;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms state confirm}. */
+@Command(
+        name = "confirm",
+        description = {
+            "Confirm the high-water mark of a key by reading the chain. This takes about two blocks, and works while the"
+                    + " validator is jailed or its node asks only for nil votes.",
+            "A chain with rpc in its configuration does not need this command: the leader reads that chain by itself."
+        },
+        exitCodeList = {
+            "0:the mark is confirmed",
+            "2:wrong options or arguments",
+            "10:the configuration has errors, or lacks this chain",
+            "15:the member is not running, or the leader runs an older version",
+            "22:the mark was not confirmed in time, or the key is paused, sealed or not enrolled",
+            "32:no leader within 10 s, or the outcome is unknown"
+        })
+final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
+    @Mixin
+    private KeyOption key;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "Read the chain from this RPC address, such as http://HOST:26657. The leader must be able to"
+                    + " reach it. Use a node that you trust. May be repeated.")
+    private List<String> rpc = List.of();
+
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait at most about this long; 60 unless given.")
+    private int seconds = 60;
+
+    StateConfirmCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        key.requireConfigured(configuration);
+    }
+
+    /** Each call waits a few seconds on the leader, and gives the addresses to a new leader too. */
+    @Override
+    protected ConfirmReport ask(MemberConnection connection) {
+        long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        String said = "";
+        while (true) {
+            ConfirmReport report = connection.onLeader(
+                    ConfirmCommands.PATH,
+                    new ConfirmRequest(key.chainId(), key.publicKey(), rpc),
+                    ConfirmReport.class,
+                    this::line);
+            if (report.confirmed()) {
+                return report;
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                throw new CommandException(
+                        MessageCode.NOT_CONFIRMED_IN_TIME,
+                        "chain " + key.chainId() + " has not confirmed the high-water mark yet: " + report.waiting());
+            }
+            if (!said.equals(report.waiting())) {
+                said = report.waiting();
+                say("waiting: " + said);
+            }
+        }
+    }
+
+    private String line(String file) {
+        return "raftkms state confirm -c " + file + key.arguments()
+                + rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
+    }
+
+    @Override
+    protected void print(ConfirmReport report, PrintWriter out) {
+        out.println("the high-water mark on chain " + report.chainId() + " is confirmed: the key signs above "
+                + Text.mark(report.mark()));
+    }
+}

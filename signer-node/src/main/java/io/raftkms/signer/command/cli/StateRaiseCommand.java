@@ -1,0 +1,119 @@
+package io.raftkms.signer.command.cli;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.command.cli.StateCommand.KeyOption;
+import io.raftkms.signer.common.config.Configuration;
+import io.raftkms.signer.common.message.CommandException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.AdminApi.MarkReport;
+import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
+import io.raftkms.signer.member.admin.LedgerCommands;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms state raise}. */
+@Command(
+        name = "raise",
+        description = {
+            "Raise the high-water mark of an enrolled key: it then signs nothing new at or below the mark. Earlier"
+                    + " signatures are not forgotten.",
+            "With --chain-waits and without --height, find the height at which the chain is halted, show it, and ask."
+        },
+        exitCodeList = {
+            "0:the high-water mark is set",
+            "2:wrong options or arguments",
+            "10:the configuration has errors, or lacks this chain",
+            "15:the member is not running, or the leader runs an older version: run it on the leader's host",
+            "22:the high-water mark is already higher, the key is sealed or not enrolled, or the chain does not wait",
+            "32:no leader within 10 s, or the outcome is unknown"
+        })
+final class StateRaiseCommand extends MemberCommand<MarkReport> {
+    @Mixin
+    private KeyOption key;
+
+    @Option(
+            names = "--height",
+            paramLabel = "H",
+            description = "New high-water mark: the end of this height, or the given --round and --step.")
+    private Long height;
+
+    @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+    private Integer round;
+
+    @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
+    private String step;
+
+    @Option(names = "--chain-waits", description = WaitingChain.DESCRIPTION)
+    private boolean chainWaits;
+
+    @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
+    private boolean yes;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "Also read the chain from this RPC address, such as http://HOST:26657. May be repeated.")
+    private List<URI> rpc = List.of();
+
+    StateRaiseCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        require(height != null || chainWaits, "give --height, or --chain-waits if the chain is halted");
+        require((round == null) == (step == null), "--round and --step go together");
+        require(round == null || height != null, "--round and --step need --height");
+        key.requireConfigured(configuration);
+    }
+
+    @Override
+    protected MarkReport ask(MemberConnection connection) {
+        Configuration configuration = connection.configuration();
+        ChainReading chain = ChainReading.of(configuration, key.chainId(), rpc, environment.clock(), this::say);
+        if (chainWaits) {
+            WaitingChain waiting = new WaitingChain(connection, key, chain, this::say);
+            return waiting.raise(
+                    height != null ? position() : waiting.floor(yes).orElseThrow(this::noHeight));
+        }
+        HeightRoundStep mark = position();
+        WaitingChain.warnIfClosed(
+                chain,
+                mark,
+                key.in(connection.ledger()).map(LedgerReport.Key::address),
+                this::say,
+                "In that case give --chain-waits, not --height.");
+        return connection.onLeader(
+                "/v1/state/raise",
+                RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
+                MarkReport.class,
+                file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
+    }
+
+    private HeightRoundStep position() {
+        return LedgerCommands.usage(() -> LedgerCommands.position(height, round, step));
+    }
+
+    private CommandException noHeight() {
+        return new CommandException(
+                MessageCode.CHAIN_NOT_WAITING,
+                "nothing shows that chain " + key.chainId()
+                        + " is halted: no request of its node was refused, and no RPC address shows a halt");
+    }
+
+    @Override
+    protected void print(MarkReport report, PrintWriter out) {
+        out.println("nothing is signed at or below " + Text.mark(report.mark()) + " on chain " + report.chainId());
+        if (report.note() != null) {
+            out.println("note: " + report.note());
+        }
+        if (chainWaits) {
+            out.println(WaitingChain.RESTART);
+        }
+    }
+}
