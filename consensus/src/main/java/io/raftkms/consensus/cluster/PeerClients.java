@@ -5,9 +5,11 @@ import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.Roster.CallerInterceptor;
 import io.raftkms.consensus.ratis.Roster.PeerMethods;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
@@ -128,7 +130,7 @@ public final class PeerClients implements AutoCloseable {
         try {
             open(member);
         } catch (SSLException e) {
-            LOG.error("no channel to {}: {}", member.id(), e.getMessage());
+            LOG.error("no channel to {}: {}", member.id(), PlainCause.of(e));
             return;
         }
         if (there != null) {
@@ -182,7 +184,7 @@ public final class PeerClients implements AutoCloseable {
             try {
                 tls.handshakeWith(member, HANDSHAKE);
             } catch (IOException e) {
-                LOG.debug("{} is still called with the previous certificate: {}", member.id(), e.getMessage());
+                LOG.debug("{} is still called with the previous certificate: {}", member.id(), PlainCause.of(e));
                 later(timer, HANDSHAKE_AGAIN, () -> renew(member, renewed, raft));
                 return;
             }
@@ -361,7 +363,7 @@ public final class PeerClients implements AutoCloseable {
             @Override
             public void onError(Throwable failure) {
                 future.completeExceptionally(new PeerCallException(
-                        "No reply from " + whom + ": " + failure.getMessage(),
+                        "No reply from " + whom + ": " + CallFailure.of(failure),
                         failure,
                         CallerInterceptor.groupWithout(failure)));
             }

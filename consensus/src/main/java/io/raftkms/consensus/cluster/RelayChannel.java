@@ -2,12 +2,15 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.cluster.PeerClients.PeerChannel;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.ratis.CallFailure;
 import io.raftkms.consensus.ratis.Roster.PeerMethods;
 import io.raftkms.consensus.tls.RelayTls;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import javax.net.ssl.SSLException;
 
 /**
  * A relay's connection to the peer port of one member. It stays open, and reconnects by itself. Calls fail with
@@ -21,6 +24,18 @@ public interface RelayChannel extends AutoCloseable {
     /** Does not block. */
     @Override
     void close();
+
+    /** Why a call failed, without the member's address. The words do not change with each attempt. */
+    static String whyFailed(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        // TLS 1.3 lets the client finish its handshake first, so a refusal can look like a closed connection.
+        return root instanceof SSLException || root instanceof ClosedChannelException
+                ? "it does not accept the relay's certificate, or runs a release without relays; its log says which"
+                : CallFailure.of(failure);
+    }
 
     /**
      * Begins to connect.

@@ -93,7 +93,8 @@ class ForeignCallersTest {
     void peerPortRefusesAMemberOfTheSameAuthorityThatIsNotInTheGroup() {
         assertThatThrownBy(() -> sign(strangersTls(cluster.authority, TestCluster.CLUSTER_ID)))
                 .hasCauseInstanceOf(PeerCallException.class)
-                .hasMessageContaining("PERMISSION_DENIED")
+                .satisfies(failure ->
+                        assertThat(Status.fromThrowable(failure).getCode()).isEqualTo(Status.Code.PERMISSION_DENIED))
                 .hasMessageContaining(STRANGER.toString());
     }
 
@@ -101,7 +102,8 @@ class ForeignCallersTest {
     void peerPortRefusesACertificateOfAnotherAuthority() {
         assertThatThrownBy(() -> sign(strangersTls(new TestAuthority("other CA"), TestCluster.CLUSTER_ID)))
                 .hasCauseInstanceOf(PeerCallException.class)
-                .hasMessageContaining("UNAVAILABLE");
+                .satisfies(failure ->
+                        assertThat(Status.fromThrowable(failure).getCode()).isEqualTo(Status.Code.UNAVAILABLE));
     }
 
     /** The member has to report this itself, because gRPC tells neither side why a connection fails. */

@@ -221,7 +221,7 @@ class RunningClusterTest {
         assertThatThrownBy(call::join)
                 .isInstanceOf(CompletionException.class)
                 .hasCauseInstanceOf(PeerCallException.class)
-                .hasMessageContaining("DEADLINE_EXCEEDED");
+                .hasMessageContaining("no answer in time");
         TestCluster.patiently()
                 .untilAsserted(
                         () -> assertThat(handler.unanswered).singleElement().matches(CompletableFuture::isCancelled));

@@ -1,5 +1,6 @@
 package io.raftkms.signer.relay;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.RelayChannel;
 import io.raftkms.consensus.memory.DurableFiles;
 import io.raftkms.consensus.rule.KeyId;
@@ -15,7 +16,6 @@ import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.RelaySignatureService;
 import io.raftkms.signer.member.signing.RelaySignatureService.Member;
 import java.io.IOException;
-import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -40,7 +40,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -151,7 +150,8 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
         if (closed || contacts.get(contact.address) != contact) {
             return;
         }
-        Optional<String> trouble = failure != null ? Optional.of(reason(failure)) : Optional.ofNullable(said.refusal());
+        Optional<String> trouble =
+                failure != null ? Optional.of(RelayChannel.whyFailed(failure)) : Optional.ofNullable(said.refusal());
         if (trouble.isPresent() && !trouble.equals(contact.trouble) && voters.contains(contact.address)) {
             LOG.warn("member at {}: {}", contact.address, trouble.get());
         } else if (trouble.isEmpty() && contact.said.isEmpty()) {
@@ -166,22 +166,6 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
             learnMembers();
         }
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
-    }
-
-    /** The innermost message says most, and does not change with each attempt. */
-    private static String reason(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        String text = String.valueOf(cause.getMessage());
-        if (text.startsWith("DEADLINE_EXCEEDED")) {
-            return "no answer within " + ANSWER.toSeconds() + " s";
-        }
-        boolean rejected = cause instanceof SSLException || cause instanceof ClosedChannelException;
-        return rejected
-                ? "it does not accept the relay's certificate, or runs a release without relays; its log says which"
-                : text.contains("Connection refused") ? "connection refused" : text;
     }
 
     /** The members that answer, the leader first, then by their round trip. */
@@ -424,7 +408,7 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
             } catch (NoSuchFileException nothingSaved) {
                 return Optional.empty();
             } catch (IOException | IllegalArgumentException e) {
-                LOG.warn("using the members in relay.toml, because {} cannot be used: {}", file, e.getMessage());
+                LOG.warn("using the members in relay.toml, because {} cannot be used: {}", file, PlainCause.of(e));
                 return Optional.empty();
             }
         }
@@ -450,7 +434,7 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
                 try {
                     DurableFiles.replace(file, AdminJson.bytes(content));
                 } catch (IOException e) {
-                    LOG.warn("cannot write {}; write the members into relay.toml instead: {}", file, e.getMessage());
+                    LOG.warn("cannot write {}; write the members into relay.toml instead: {}", file, PlainCause.of(e));
                 }
             });
         }

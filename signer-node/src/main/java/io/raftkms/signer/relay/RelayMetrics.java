@@ -5,6 +5,7 @@ import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.core.metrics.Histogram;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.metrics.MetricFamily.Type;
 import io.raftkms.signer.member.metrics.SignerMetrics;
 import io.raftkms.signer.member.signing.LinkEvents;
@@ -12,6 +13,7 @@ import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -106,7 +108,7 @@ public final class RelayMetrics implements LinkEvents {
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         String kind = SignerMetrics.kind(request);
         requests.labelValues(link.chainId(), link.validator(), kind, SignerMetrics.word(outcome))
                 .inc();

@@ -124,7 +124,7 @@ public final class RelayProcess implements AutoCloseable {
                 plan,
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
-                        new RelaySignatureService(members, timer, System::nanoTime, metrics::askedAnother),
+                        new RelaySignatureService(members, timer, System::nanoTime, metrics::askedAnother, () -> ""),
                         watch,
                         List.of(new DecisionLog(), metrics),
                         clock,

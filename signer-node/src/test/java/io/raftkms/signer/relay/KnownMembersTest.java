@@ -12,6 +12,7 @@ import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.ToRelay;
 import io.raftkms.signer.member.signing.RelaySignatureService.Member;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class KnownMembersTest {
     @Test
     void asksTheLeaderFirstThenByDistanceAndSilentMembersLast() throws IOException {
         start("", "a:1", "b:1", "c:1");
-        channels.get("a").asked.completeExceptionally(new IOException("Connection refused"));
+        channels.get("a").asked.completeExceptionally(new ConnectException("Connection refused"));
         answer("b", 1, said(false, 1, THREE, KEY));
         answer("c", 1, said(true, 1, THREE, KEY));
 

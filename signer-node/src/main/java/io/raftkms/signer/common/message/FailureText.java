@@ -1,6 +1,7 @@
 package io.raftkms.signer.common.message;
 
 import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import java.io.PrintWriter;
@@ -48,7 +49,7 @@ public final class FailureText {
         if (failure instanceof OutOfMemoryError) {
             return List.of(Failure.of(MessageCode.OUT_OF_MEMORY, String.valueOf(failure.getMessage())));
         }
-        return List.of(Failure.of(MessageCode.UNEXPECTED, failure.toString()));
+        return List.of(Failure.of(MessageCode.UNEXPECTED, PlainCause.of(failure)));
     }
 
     private static void printOne(Failure failure, PrintWriter err) {

@@ -17,13 +17,14 @@ public final class OlderReasons {
     private static final String VOTES_ONLY = "only votes and proposals are forwarded";
 
     private static final Pattern HELD = Pattern.compile("^held for \\d+ ms: ");
+    private static final Pattern OTHER_CHAIN = Pattern.compile("this link signs on chain \\S+, not on \"([^\"]*)\"");
     private static final Pattern MARK = Pattern.compile(", last (?:height (\\d{1,18})|([^ ;]+))");
 
     /** The first row that matches the beginning of a sentence applies. */
     private static final List<Map.Entry<Pattern, ReasonCode>> SENTENCES = List.of(
-            row("key is not enrolled", ReasonCode.NOT_ENROLLED),
-            row("key is sealed", ReasonCode.SEALED),
-            row("key is paused", ReasonCode.PAUSED),
+            row("key (of chain \\S+ )?is not enrolled", ReasonCode.NOT_ENROLLED),
+            row("key (of chain \\S+ )?is sealed", ReasonCode.SEALED),
+            row("key (of chain \\S+ )?is paused", ReasonCode.PAUSED),
             row("conflicting data", ReasonCode.CONFLICT),
             row("height regression", ReasonCode.HEIGHT_REGRESSION),
             row("round regression", ReasonCode.ROUND_REGRESSION),
@@ -43,8 +44,9 @@ public final class OlderReasons {
             row("the members that answer do not have", ReasonCode.KEY_NOT_CONFIGURED),
             row("no leader|ping received while|the cluster has no leader|this member leads but", ReasonCode.NO_LEADER),
             row("call to ", ReasonCode.LEADER_UNREACHABLE),
-            row("no member has answered", ReasonCode.MEMBERS_UNREACHABLE),
-            row("the vote was guessed|no attempt yet", ReasonCode.NOT_COMMITTED),
+            row("no member has answered|No reply from", ReasonCode.MEMBERS_UNREACHABLE),
+            row("the vote was guessed|no attempt yet|the leader has not answered", ReasonCode.NOT_COMMITTED),
+            row("(the node|the relay) no longer waits|the connection is gone", ReasonCode.NOT_AWAITED),
             row("this member has no (usable|such) key", ReasonCode.KEY_UNUSABLE),
             row("the key gave no signature", ReasonCode.KEY_FAILED),
             row("no time was left", ReasonCode.TOO_LATE),
@@ -86,6 +88,12 @@ public final class OlderReasons {
                 .findFirst()
                 .orElse(ReasonCode.UNKNOWN);
         return new Reason(code, ADVICE.matcher(sentence).replaceFirst(""), mark(sentence));
+    }
+
+    /** The chain that the node asked for, if the sentence is that of {@link ReasonCode#WRONG_CHAIN}. */
+    public static Optional<String> otherChain(String sentence) {
+        Matcher other = OTHER_CHAIN.matcher(sentence);
+        return other.lookingAt() ? Optional.of(other.group(1)) : Optional.empty();
     }
 
     private static Optional<HeightRoundStep> mark(String sentence) {

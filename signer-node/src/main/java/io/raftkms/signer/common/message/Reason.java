@@ -3,6 +3,7 @@ package io.raftkms.signer.common.message;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -36,6 +37,11 @@ public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep>
     /** The same reason, with more words at the end of its sentence. */
     public Reason adding(String words) {
         return new Reason(code, sentence + words, mark);
+    }
+
+    /** The same reason, as the end of a request that was held for this long. */
+    public Reason heldFor(Duration hold) {
+        return new Reason(code, "held for " + hold.toMillis() + " ms: " + sentence, mark);
     }
 
     /** As log lines show it: {@code SENTENCE [CODE]}. */

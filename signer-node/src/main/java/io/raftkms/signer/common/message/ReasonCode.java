@@ -103,7 +103,7 @@ public enum ReasonCode {
             s -> "start a majority of the members; if they run, this tests their ports: " + s.command("doctor")),
     LEADER_UNREACHABLE(
             "the leader does not answer",
-            "call to %s failed: %s",
+            "call to the leader failed: %s",
             s -> "open the leader's peer port to the other members; this tests the ports: " + s.command("doctor")),
     MEMBERS_UNREACHABLE(
             "no member answers the relay",
@@ -134,7 +134,7 @@ public enum ReasonCode {
 
     // Why a link has no connection. A request that was outstanding at that moment has the same reason.
     NODE_NOT_LISTENING("the node does not listen", "%s", s -> "start the node, or check its priv_validator_laddr"),
-    UNKNOWN_HOST("the node's host name is unknown", "unknown host %s", s -> s.inLinkTable("correct addr")),
+    UNKNOWN_HOST("the node's host name is unknown", "%s", s -> s.inLinkTable("correct addr")),
     NODE_UNREACHABLE(
             "the node is unreachable",
             "%s",

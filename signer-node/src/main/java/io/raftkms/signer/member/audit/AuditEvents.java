@@ -23,6 +23,7 @@ import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.Json;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
@@ -156,14 +157,15 @@ final class AuditEvents {
      * @param refusal the reason; empty if they were signed
      */
     static AuditEvent decidedRawBytes(
-            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<String> refusal) {
+            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
         return (chain, alarm) -> {
             ObjectNode fields = fields();
             key(fields, key);
             fields.put("validator", text(validator));
             asked(fields, asked);
             fields.put("decision", refusal.isPresent() ? "refuse" : "sign");
-            refusal.ifPresent(reason -> fields.put("reason", text(reason)));
+            refusal.ifPresent(reason -> fields.put("reason", text(reason.sentence()))
+                    .put("code", reason.code().word()));
             chain.append("local", fields);
         };
     }
@@ -175,11 +177,11 @@ final class AuditEvents {
     }
 
     /** A link has a verified signature for its node. */
-    static AuditEvent released(KeyId key, String validator, PrivvalRequest request, Signed signature, Duration took) {
+    static AuditEvent released(KeyId key, LinkId link, PrivvalRequest request, Signed signature, Duration took) {
         return (chain, alarm) -> {
             ObjectNode fields = fields();
             key(fields, key);
-            fields.put("validator", text(validator));
+            link(fields, link);
             asked(fields, request);
             if (!(request instanceof PrivvalRequest.SignRawBytes)) {
                 fields.put("signed_time", signature.timestamp().toString());
@@ -191,14 +193,16 @@ final class AuditEvents {
     }
 
     /** A request ended without a signature. */
-    static AuditEvent unsigned(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    static AuditEvent unsigned(
+            LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         return (chain, alarm) -> {
-            ObjectNode fields = fields().put("chain", text(link.chainId())).put("validator", text(link.validator()));
+            ObjectNode fields = fields().put("chain", text(link.chainId()));
+            link(fields, link);
             asked(fields, request);
             fields.put("outcome", outcome.name().toLowerCase(Locale.ROOT))
-                    .put("detail", text(detail))
-                    .put("ms", took.toMillis());
-            chain.append("answer", fields);
+                    .put("detail", text(why.map(Reason::sentence).orElse("")));
+            why.ifPresent(reason -> fields.put("code", reason.code().word()));
+            chain.append("answer", fields.put("ms", took.toMillis()));
         };
     }
 
@@ -333,6 +337,17 @@ final class AuditEvents {
                         "key",
                         key.publicKey().type().wireName() + ":"
                                 + hex(key.publicKey().bytes()));
+    }
+
+    /** The link that asked. Copies of a relay have the same name, so the line also says which one it was. */
+    private static void link(ObjectNode to, LinkId link) {
+        to.put("validator", text(link.validator()));
+        link.relay().ifPresent(copy -> {
+            to.put("relay_address", copy.address()).put("relay_node", text(copy.node()));
+            if (!copy.instance().isEmpty()) {
+                to.put("relay_instance", text(copy.instance()));
+            }
+        });
     }
 
     private static void position(ObjectNode to, HeightRoundStep at) {

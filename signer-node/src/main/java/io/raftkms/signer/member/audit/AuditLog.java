@@ -4,12 +4,14 @@ import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.config.ProcessSettings.AuditSettings;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.audit.AuditEvents.AuditEvent;
 import io.raftkms.signer.member.audit.AuditEvents.Conflict;
 import io.raftkms.signer.member.audit.AuditLine.Anchor;
@@ -141,7 +143,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     @Override
     public void decidedRawBytes(
-            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<String> refusal) {
+            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
         record(AuditEvents.decidedRawBytes(key, validator, asked, refusal));
     }
 
@@ -157,14 +159,14 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     @Override
     public void signed(LinkId link, KeyId key, PrivvalRequest request, Signed signature, Duration took) {
-        record(AuditEvents.released(key, link.validator(), request, signature, took));
+        record(AuditEvents.released(key, link, request, signature, took));
     }
 
     /** Signatures are recorded by {@link #signed}, with their bytes; public keys and pongs decide nothing. */
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         switch (outcome) {
-            case REFUSED, SILENT, DROPPED -> record(AuditEvents.unsigned(link, request, outcome, detail, took));
+            case REFUSED, SILENT, DROPPED -> record(AuditEvents.unsigned(link, request, outcome, why, took));
             case SIGNED, PUBLIC_KEY, PONG -> {}
         }
     }
@@ -366,7 +368,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
         void failed(String what, Throwable cause) {
             failures.incrementAndGet();
-            LOG.warn("audit: {}: {}; signing is unaffected", what, cause.toString());
+            LOG.warn("audit: {}: {}; signing is unaffected", what, PlainCause.of(cause));
         }
 
         void conflict(Conflict conflict) {

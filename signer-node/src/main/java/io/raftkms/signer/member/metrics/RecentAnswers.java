@@ -1,6 +1,7 @@
 package io.raftkms.signer.member.metrics;
 
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -40,7 +42,7 @@ public final class RecentAnswers implements LinkEvents {
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         if (!(request instanceof PrivvalRequest.Sign)) {
             return;
         }

@@ -17,6 +17,7 @@ import io.prometheus.metrics.model.snapshots.Quantiles;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.metrics.MetricFamily.Series;
 import io.raftkms.signer.member.signing.Guesses;
 import io.raftkms.signer.member.signing.LinkEvents;
@@ -176,7 +177,7 @@ public final class SignerMetrics implements LinkEvents {
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         String chain = link.chainId();
         String kind = kind(request);
         counter(MetricFamily.REQUESTS.series(chain, link.validator(), kind, word(outcome)))

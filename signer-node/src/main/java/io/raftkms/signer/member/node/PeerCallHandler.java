@@ -70,8 +70,8 @@ final class PeerCallHandler implements PeerHandler {
     @Override
     public CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
         return served.isDone()
-                ? served.join().relayed().sign(relay.identity(), request, deadline)
-                : served.thenCompose(there -> there.relayed().sign(relay.identity(), request, deadline));
+                ? served.join().relayed().sign(relay, request, deadline)
+                : served.thenCompose(there -> there.relayed().sign(relay, request, deadline));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
@@ -9,6 +10,7 @@ import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -45,12 +47,13 @@ final class SuspectRequests implements LinkEvents {
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         if (link.isForAnotherChain(request)) {
             remember(
                     link.toString(),
-                    "refused " + link.validator() + ": " + detail + "; correct the chain id in raftkms.toml or the"
-                            + " node's address");
+                    "refused " + link.validator() + ": "
+                            + why.map(Reason::sentence).orElse("another chain")
+                            + "; correct the chain id in raftkms.toml or the" + " node's address");
         } else if (request instanceof PrivvalRequest.OfChain) {
             last.remove(link.toString());
         }

@@ -2,12 +2,15 @@ package io.raftkms.signer.member.signing;
 
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
 import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
@@ -127,7 +130,7 @@ public final class ClusterSignatureService implements SignatureService {
         private boolean inFlight;
         private Optional<MemberId> askedLeader = Optional.empty();
         private long askedTerm = -1;
-        private String lastReason = "no attempt yet";
+        private Reason lastReason = ReasonCode.NOT_COMMITTED.because("the leader has not answered");
 
         HeldRequest(LeaderRequest request, long receivedNanos) {
             this.request = request;
@@ -151,14 +154,15 @@ public final class ClusterSignatureService implements SignatureService {
             }
             Duration remaining = limits.hold().minusNanos(limits.nanoTime().getAsLong() - receivedNanos);
             if (remaining.isNegative() || remaining.isZero()) {
-                return ending("held for " + limits.hold().toMillis() + " ms: " + lastReason);
+                return ending(lastReason.heldFor(limits.hold()));
             }
             if (member.sinceLeaderHeard().compareTo(limits.leaderless()) >= 0) {
-                return ending("no leader heard for " + limits.leaderless().toMillis() + " ms");
+                return ending(ReasonCode.NO_LEADER.because(
+                        "heard for " + limits.leaderless().toMillis() + " ms"));
             }
             Leadership leadership = member.leadership();
             if (leadership.leader().isEmpty()) {
-                lastReason = "no leader";
+                lastReason = ReasonCode.NO_LEADER.because("is known");
                 return Optional.empty();
             }
             // A call to a host that vanished would last until the hold ends, so a new leader is asked beside it.
@@ -167,7 +171,7 @@ public final class ClusterSignatureService implements SignatureService {
             }
             boolean here = leadership.role() == Leadership.Role.LEADER;
             if (here && !leadership.ready()) {
-                lastReason = "this member leads but is not ready";
+                lastReason = ReasonCode.NO_LEADER.because("is ready: this member has only just begun to lead");
                 return Optional.empty();
             }
             askedLeader = leadership.leader();
@@ -178,7 +182,7 @@ public final class ClusterSignatureService implements SignatureService {
             return Optional.of(() -> ask(number, here, leader, remaining));
         }
 
-        private Optional<Runnable> ending(String reason) {
+        private Optional<Runnable> ending(Reason reason) {
             return Optional.of(() -> result.complete(new Unanswered(reason)));
         }
 
@@ -193,7 +197,7 @@ public final class ClusterSignatureService implements SignatureService {
             }
             reply.whenComplete((outcome, failure) -> {
                 if (failure != null) {
-                    unanswered(number, "call to " + leader.name() + " failed: " + reasonOf(failure));
+                    unanswered(number, reasonOf(failure));
                 } else if (outcome instanceof Unanswered notNow) {
                     unanswered(number, notNow.reason());
                 } else {
@@ -203,7 +207,7 @@ public final class ClusterSignatureService implements SignatureService {
         }
 
         /** Notes a failed attempt. The next check asks again, unless a later attempt is under way already. */
-        private void unanswered(int number, String reason) {
+        private void unanswered(int number, Reason reason) {
             synchronized (this) {
                 lastReason = reason;
                 if (number != attempts) {
@@ -214,12 +218,13 @@ public final class ClusterSignatureService implements SignatureService {
             checkLater();
         }
 
-        private static String reasonOf(Throwable failure) {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            return cause instanceof PeerCallException || cause instanceof ForwardFormatException
-                    ? cause.getMessage()
-                    : String.valueOf(cause);
+        private static Reason reasonOf(Throwable failure) {
+            Throwable cause = PlainCause.unwrapped(failure);
+            if (cause instanceof PeerCallException) {
+                return ReasonCode.LEADER_UNREACHABLE.because(cause.getMessage());
+            }
+            ReasonCode code = cause instanceof ForwardFormatException ? ReasonCode.BAD_PEER_MESSAGE : ReasonCode.DEFECT;
+            return code.because(PlainCause.of(cause));
         }
     }
 
@@ -240,9 +245,8 @@ public final class ClusterSignatureService implements SignatureService {
             // keep the node's next vote waiting behind it, on the same connection.
             if (request instanceof RawBytesRequest
                     && result instanceof Unanswered notNow
-                    && notNow.reason().endsWith(ForwardCodec.VOTES_ONLY)) {
-                result = Refused.byMember("the leader, " + leader.name()
-                        + ", runs an older release, which does not sign raw bytes; upgrade it");
+                    && notNow.reason().code() == ReasonCode.LEADER_TOO_OLD) {
+                result = Refused.byMember(ReasonCode.LEADER_TOO_OLD.because(leader.name()));
             }
             result = received.verified(request, result);
             times.took(Phase.FORWARD, System.nanoTime() - asked);

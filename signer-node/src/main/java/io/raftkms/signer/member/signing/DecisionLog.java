@@ -7,20 +7,22 @@ import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.time.Duration;
 import java.util.HexFormat;
-import java.util.Locale;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Logs one line for each decision on a vote or proposal, in the form that operators of tmkms know:
  *
  * <pre>[chain@validator] signed precommit:1F2E3D4C5B at h/r/s 12/0/3 (3 ms)</pre>
  *
+ * A line about a request without a signature ends with the reason and its code: {@code : SENTENCE [CODE]}.
  * Steps are numbered as everywhere in raftkms, and as in CometBFT: 1 proposal, 2 prevote, 3 precommit. tmkms counts
  * from 0.
  */
@@ -39,7 +41,7 @@ public final class DecisionLog implements LinkEvents {
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         String verb = switch (outcome) {
             case SIGNED -> "signed";
             case REFUSED -> "refused";
@@ -50,8 +52,17 @@ public final class DecisionLog implements LinkEvents {
         if (verb == null) {
             return;
         }
-        String because = detail.isEmpty() ? "" : ": " + detail;
-        log.info("[{}] {} {} ({} ms){}", link, verb, describe(request), took.toMillis(), because);
+        if (why.isEmpty()) {
+            log.info("[{}] {} {} ({} ms)", link, verb, describe(request), took.toMillis());
+        } else {
+            withCode(log.atInfo(), why.get())
+                    .log("[{}] {} {} ({} ms): {}", link, verb, describe(request), took.toMillis(), why.get());
+        }
+    }
+
+    /** Gives a line of the JSON log its reason as a field. The text of a line has it too. */
+    public static LoggingEventBuilder withCode(LoggingEventBuilder line, Reason reason) {
+        return line.addKeyValue("code", reason.code().word());
     }
 
     static Optional<HeightRoundStep> position(PrivvalRequest request) {
@@ -88,7 +99,10 @@ public final class DecisionLog implements LinkEvents {
             return "raw bytes " + PrintableText.quote(asked.uniqueId()) + " of "
                     + asked.rawBytes().size() + " bytes";
         }
-        return request.getClass().getSimpleName().toLowerCase(Locale.ROOT);
+        if (request instanceof PrivvalRequest.PubKey) {
+            return "public key";
+        }
+        return request instanceof PrivvalRequest.Ping ? "ping" : "raw bytes";
     }
 
     private static String prefix(BlockId block) {

@@ -10,6 +10,7 @@ import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.protocol.secretconnection.SecretConnection;
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
 import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.RequestHandler.ViolationException;
 import java.nio.charset.StandardCharsets;
@@ -65,7 +66,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
         try {
             inbound = connection.receive(received);
         } catch (SecretConnectionException broken) {
-            throw new ViolationException(CloseReason.VIOLATION, "Secret Connection: " + broken.getMessage(), broken);
+            throw new ViolationException("Secret Connection: " + broken.getMessage(), broken);
         }
         if (inbound.toSend().length > 0) {
             ctx.writeAndFlush(Unpooled.wrappedBuffer(inbound.toSend()));
@@ -76,9 +77,10 @@ final class HandshakeHandler extends ChannelDuplexHandler {
             if (pin.isPresent() && !pin.get().equals(peer)) {
                 throw new ViolationException(
                         CloseReason.WRONG_NODE,
-                        "the validator node has id " + peer + ", but addr pins " + pin.get() + "; stock nodes choose a"
+                        ReasonCode.WRONG_NODE.because("the validator node has id " + peer + ", but addr pins "
+                                + pin.get() + "; stock nodes choose a"
                                 + " new id for this listener at every start, so remove the pin from addr unless this"
-                                + " node is known to keep its id",
+                                + " node is known to keep its id"),
                         null);
             }
             ctx.fireUserEventTriggered(new Established(peer));
@@ -88,7 +90,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
             // signer.
             if (!spoken
                     && text(inbound.plaintext()).contains(connection.peerId().toString())) {
-                throw new ViolationException("this is the P2P port of a node" + RIGHT_PORT);
+                throw ViolationException.wrongPort("this is the P2P port of a node" + RIGHT_PORT);
             }
             spoken = true;
             ctx.fireChannelRead(Unpooled.wrappedBuffer(inbound.plaintext()));
@@ -97,7 +99,8 @@ final class HandshakeHandler extends ChannelDuplexHandler {
 
     static void requireNoHttp(byte[] firstBytes) throws ViolationException {
         if (text(firstBytes).startsWith("HTTP/")) {
-            throw new ViolationException("an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
+            throw ViolationException.wrongPort(
+                    "an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
         }
     }
 
@@ -116,11 +119,8 @@ final class HandshakeHandler extends ChannelDuplexHandler {
         if (!begun) {
             // A node on noise:// takes our first bytes for the length of a long message, waits for it, and gives up.
             // A node that stops resets the connections in its queue instead, and the reason of that reset came first.
-            ctx.fireExceptionCaught(new ViolationException(
-                    CloseReason.PEER_CLOSED,
-                    "the validator node closed the connection without a handshake; if its priv_validator_laddr is"
-                            + " noise://, addr must be noise://NODE-ID@host:port",
-                    null));
+            ctx.fireExceptionCaught(
+                    new ViolationException(CloseReason.PEER_CLOSED, ReasonCode.NO_HANDSHAKE.because(), null));
         }
         ctx.fireChannelInactive();
     }

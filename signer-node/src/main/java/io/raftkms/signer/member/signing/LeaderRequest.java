@@ -15,6 +15,10 @@ import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.common.message.OlderReasons;
+import io.raftkms.signer.common.message.PositionText;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.wire.ForwardedReply;
 import io.raftkms.signer.member.signing.wire.ForwardedRequest;
@@ -138,12 +142,14 @@ sealed interface LeaderRequest {
             }
         }
 
-        /** How releases before raw bytes end their answer to a request for them: never change it. */
-        static final String VOTES_ONLY = "only votes and proposals are forwarded";
-
         private ForwardCodec() {}
 
         static byte[] encode(LeaderRequest request) {
+            return encode(request, "");
+        }
+
+        /** @param relayInstance names the copy of a relay that asks */
+        static byte[] encode(LeaderRequest request, String relayInstance) {
             ConsensusPublicKey key = request.key().publicKey();
             return ForwardedRequest.newBuilder()
                     .setConnection(request instanceof SigningRequest signing ? signing.connection() : 0)
@@ -151,6 +157,7 @@ sealed interface LeaderRequest {
                     .setKeyType(key.type().wireName())
                     .setPublicKey(key.bytes())
                     .setValidator(request.validator())
+                    .setRelayInstance(relayInstance)
                     .build()
                     .toByteArray();
         }
@@ -180,6 +187,15 @@ sealed interface LeaderRequest {
             }
         }
 
+        /** The copy of a relay that sent a request; empty if the relay does not say. */
+        static String decodeRelayInstance(byte[] bytes) throws ForwardFormatException {
+            try {
+                return ForwardedRequest.parseFrom(bytes).getRelayInstance();
+            } catch (InvalidProtocolBufferException e) {
+                throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
+            }
+        }
+
         static byte[] encode(SignatureResult result) {
             ForwardedReply.Builder message = ForwardedReply.newBuilder();
             if (result instanceof SignatureResult.Signed signed) {
@@ -191,10 +207,17 @@ sealed interface LeaderRequest {
                 message.setSigned(body);
             } else if (result instanceof SignatureResult.Refused refused) {
                 message.setRefused(ForwardedReply.Refused.newBuilder()
-                        .setDescription(refused.reason())
+                        .setDescription(refused.reason().sentence())
+                        .setCode(refused.reason().code().word())
+                        .setMark(refused.reason()
+                                .mark()
+                                .map(HeightRoundStep::toString)
+                                .orElse(""))
                         .setByMember(!refused.byLedger()));
             } else if (result instanceof SignatureResult.Unanswered unanswered) {
-                message.setNotNow(ForwardedReply.NotNow.newBuilder().setReason(unanswered.reason()));
+                message.setNotNow(ForwardedReply.NotNow.newBuilder()
+                        .setReason(unanswered.reason().sentence())
+                        .setCode(unanswered.reason().code().word()));
             }
             return message.build().toByteArray();
         }
@@ -203,6 +226,8 @@ sealed interface LeaderRequest {
             try {
                 ForwardedReply message = ForwardedReply.parseFrom(bytes);
                 ForwardedReply.Signed signed = message.getSigned();
+                ForwardedReply.Refused refused = message.getRefused();
+                ForwardedReply.NotNow notNow = message.getNotNow();
                 return switch (message.getOutcomeCase()) {
                     case SIGNED ->
                         new SignatureResult.Signed(
@@ -213,15 +238,20 @@ sealed interface LeaderRequest {
                                         : Optional.empty());
                     case REFUSED ->
                         new SignatureResult.Refused(
-                                message.getRefused().getDescription(),
-                                !message.getRefused().getByMember());
-                    case NOT_NOW ->
-                        new SignatureResult.Unanswered(message.getNotNow().getReason());
+                                reason(refused.getCode(), refused.getDescription(), refused.getMark()),
+                                !refused.getByMember());
+                    case NOT_NOW -> new SignatureResult.Unanswered(reason(notNow.getCode(), notNow.getReason(), ""));
                     case OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);
                 };
             } catch (InvalidProtocolBufferException | DateTimeException | ArithmeticException e) {
                 throw new ForwardFormatException("undecodable reply: " + e.getMessage(), e);
             }
+        }
+
+        private static Reason reason(String code, String sentence, String mark) {
+            return code.isEmpty()
+                    ? OlderReasons.read(sentence)
+                    : new Reason(ReasonCode.ofWord(code), sentence, PositionText.read(mark));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.raftkms.signer.member.signing;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -17,12 +18,13 @@ import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.common.key.VerifiedKey;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.Guesses.ReadyGuess;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
@@ -36,7 +38,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -99,7 +100,7 @@ public final class LeaderSigning {
          * @param refusal the reason; empty if they were signed
          */
         default void decidedRawBytes(
-                KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<String> refusal) {}
+                KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {}
     }
 
     /**
@@ -140,7 +141,8 @@ public final class LeaderSigning {
         try {
             return sign(caller, ForwardCodec.decodeRequest(request), deadline).thenApply(ForwardCodec::encode);
         } catch (ForwardFormatException e) {
-            return unanswered("request from " + caller.name() + " is not valid: " + e.getMessage())
+            return unanswered(ReasonCode.BAD_PEER_MESSAGE.because(
+                            "request from " + caller.name() + " is not valid: " + e.getMessage()))
                     .thenApply(ForwardCodec::encode);
         }
     }
@@ -172,7 +174,7 @@ public final class LeaderSigning {
         if (!release.hasKey(request.key())) {
             return noUsableKey(request);
         }
-        Optional<String> unsignable = release.whyUnsignable(request);
+        Optional<Reason> unsignable = release.whyUnsignable(request);
         if (unsignable.isPresent()) {
             return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
         }
@@ -182,7 +184,7 @@ public final class LeaderSigning {
             return guessed.get()
                     .thenCompose(ready -> ready.map(one ->
                                     signGuessed(request, one, remaining.minusNanos(nanoTime.getAsLong() - startNanos)))
-                            .orElseGet(() -> unanswered("the vote was guessed, but the log has to decide")));
+                            .orElseGet(() -> notCommitted("the vote was guessed, but the log has to decide")));
         }
         boolean ready = member.leadership().ready()
                 && !guesses.leavesOpen(request.key(), request.reservation().at());
@@ -201,7 +203,7 @@ public final class LeaderSigning {
         Command.Reserve command = new Command.Reserve(request.key(), request.reservation(), connection);
         return guesses.reserve(command).thenCompose(outcome -> {
             if (outcome instanceof Submission.NoOutcome unknown) {
-                return unanswered(unknown.reason());
+                return notCommitted(unknown.reason());
             }
             Submission.Applied committed = (Submission.Applied) outcome;
             committed.times().ifPresent(passed -> {
@@ -212,8 +214,7 @@ public final class LeaderSigning {
             Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
             return committed.answer() instanceof Answer.Decided decided
                     ? release.resultOf(request, decided.decision(), left)
-                    : unanswered("the ledger answered a reservation with "
-                            + committed.answer().getClass().getSimpleName());
+                    : defect("the ledger answered a reservation without a decision");
         });
     }
 
@@ -236,7 +237,7 @@ public final class LeaderSigning {
             LOG.debug("signed while the member is closing");
         }
         return result.thenCombine(ready.recorded(), (signed, durable) -> signed)
-                .exceptionally(failure -> new Unanswered("the record of guesses could not be written: " + failure));
+                .exceptionally(failure -> new Unanswered(ReasonCode.DISK_FAILED.because(PlainCause.of(failure))));
     }
 
     /**
@@ -247,10 +248,12 @@ public final class LeaderSigning {
     private CompletableFuture<SignatureResult> signRawBytes(RawBytesRequest asked, Duration remaining) {
         long startNanos = nanoTime.getAsLong();
         String chain = asked.key().chainId();
-        Optional<String> refusal = rawBytes.test(chain)
-                ? RequestLimits.violation(asked.request()).or(() -> release.whyUnsignable(asked))
-                : Optional.of("raw bytes are not signed on chain " + chain + ": the leader, "
-                        + member.self().name() + ", lacks raw_bytes = true in its [[chain]] table");
+        Optional<Reason> refusal = rawBytes.test(chain)
+                ? RequestLimits.violation(asked.request())
+                        .map(ReasonCode.INVALID_REQUEST::because)
+                        .or(() -> release.whyUnsignable(asked))
+                : Optional.of(ReasonCode.RAW_BYTES_OFF.because(
+                        chain, "the leader, " + member.self().name() + ","));
         CompletableFuture<SignatureResult> result;
         if (refusal.isPresent()) {
             result = CompletableFuture.completedFuture(Refused.byMember(refusal.get()));
@@ -259,7 +262,7 @@ public final class LeaderSigning {
         } else {
             result = member.ledgerIsCurrent().thenCompose(doubt -> {
                 if (doubt.isPresent()) {
-                    return unanswered(doubt.get());
+                    return notCommitted(doubt.get());
                 }
                 Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
                 return barred(asked.key()).map(LeaderSigning::refused).orElseGet(() -> release.resultOf(asked, left));
@@ -267,7 +270,7 @@ public final class LeaderSigning {
         }
         return result.thenApply(answer -> {
             if (!(answer instanceof Unanswered)) {
-                Optional<String> reason =
+                Optional<Reason> reason =
                         answer instanceof Refused refused ? Optional.of(refused.reason()) : Optional.empty();
                 report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), asked.request(), reason));
             }
@@ -279,19 +282,17 @@ public final class LeaderSigning {
      * Why the key may not sign raw bytes now, if it may not. A pause from some height on counts at once, because raw
      * bytes have no height to compare.
      */
-    private Optional<String> barred(KeyId key) {
+    private Optional<Reason> barred(KeyId key) {
         Optional<KeyState> state = member.ledger().key(key);
         if (state.isEmpty()) {
-            return Optional.of("key is not enrolled on chain " + key.chainId()
-                    + "; raftkms cluster status names the command that enrols it");
+            return Optional.of(ReasonCode.NOT_ENROLLED.because(key.chainId()));
         }
         if (state.get().sealed()) {
-            return Optional.of("key is sealed on chain " + key.chainId() + " and can no longer sign here");
+            return Optional.of(ReasonCode.SEALED.because(key.chainId()));
         }
         return state.get()
                 .pause()
-                .map(pause -> "key is paused on chain " + key.chainId() + ", which stops raw bytes at once; run:"
-                        + " raftkms resume -c FILE --chain-id " + key.chainId());
+                .map(pause -> ReasonCode.PAUSED.because(key.chainId()).adding(", which stops raw bytes at once"));
     }
 
     private static void report(Runnable decision) {
@@ -303,15 +304,22 @@ public final class LeaderSigning {
     }
 
     private static CompletableFuture<SignatureResult> noUsableKey(LeaderRequest request) {
-        return unanswered(
-                "this member has no usable key for chain " + request.key().chainId());
+        return unanswered(ReasonCode.KEY_UNUSABLE.because(request.key().chainId()));
     }
 
-    private static CompletableFuture<SignatureResult> refused(String reason) {
+    private static CompletableFuture<SignatureResult> refused(Reason reason) {
         return CompletableFuture.completedFuture(new Refused(reason));
     }
 
-    private static CompletableFuture<SignatureResult> unanswered(String reason) {
+    private static CompletableFuture<SignatureResult> notCommitted(String why) {
+        return unanswered(ReasonCode.NOT_COMMITTED.because(why));
+    }
+
+    private static CompletableFuture<SignatureResult> defect(String what) {
+        return unanswered(ReasonCode.DEFECT.because(what));
+    }
+
+    private static CompletableFuture<SignatureResult> unanswered(Reason reason) {
         return CompletableFuture.completedFuture(new Unanswered(reason));
     }
 
@@ -351,7 +359,7 @@ public final class LeaderSigning {
         }
 
         /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */
-        Optional<String> whyUnsignable(LeaderRequest request) {
+        Optional<Reason> whyUnsignable(LeaderRequest request) {
             if (request instanceof RawBytesRequest raw) {
                 String what = "the request " + raw.request().uniqueId();
                 return whyUnsignable(
@@ -364,16 +372,19 @@ public final class LeaderSigning {
                             whyUnsignable(signing.key(), "vote extensions", "the vote extension", extension.size()));
         }
 
-        private Optional<String> whyUnsignable(KeyId key, String kind, String what, int size) {
-            return keys.apply(key).map(VerifiedKey::traits).flatMap(traits -> {
-                if (!traits.signsText()) {
-                    return Optional.of("the key is in " + traits.place() + ", which signs no " + kind);
-                }
-                return size <= traits.largestMessage()
-                        ? Optional.empty()
-                        : Optional.of(what + " has " + size + " bytes to sign, and the key is in " + traits.place()
-                                + ", which signs at most " + traits.largestMessage());
-            });
+        private Optional<Reason> whyUnsignable(KeyId key, String kind, String what, int size) {
+            return keys.apply(key)
+                    .map(VerifiedKey::traits)
+                    .flatMap(traits -> {
+                        if (!traits.signsText()) {
+                            return Optional.of("the key is in " + traits.place() + ", which signs no " + kind);
+                        }
+                        return size <= traits.largestMessage()
+                                ? Optional.empty()
+                                : Optional.of(what + " has " + size + " bytes to sign, and the key is in "
+                                        + traits.place() + ", which signs at most " + traits.largestMessage());
+                    })
+                    .map(ReasonCode.KEY_CANNOT_SIGN::because);
         }
 
         /**
@@ -384,7 +395,8 @@ public final class LeaderSigning {
         CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
             if (decision instanceof Decision.Refuse refuse) {
                 refusals.accept(refuse.reason());
-                return refused(describe(request.key(), request.reservation().at(), refuse));
+                return refused(
+                        Reason.of(request.key().chainId(), request.reservation().at(), refuse));
             }
             ByteString reserved = decision instanceof Decision.Reserve reserve
                     ? reserve.reservation().signBytes()
@@ -401,7 +413,8 @@ public final class LeaderSigning {
         CompletableFuture<SignatureResult> resultOf(RawBytesRequest request, Duration remaining) {
             ByteString bytes = request.signBytes();
             if (RawBytesGuard.looksCanonical(bytes)) {
-                return refused("the raw bytes could be read as a vote, a proposal or an extension");
+                return refused(ReasonCode.INVALID_REQUEST.because(
+                        "the raw bytes could be read as a vote, a proposal or an extension"));
             }
             return ifPossible(
                     request.key(),
@@ -414,17 +427,14 @@ public final class LeaderSigning {
                 KeyId id, Duration remaining, Function<VerifiedKey, CompletableFuture<SignatureResult>> signing) {
             // Without time the caller has stopped waiting. Asking the key now would fail, and count against its health.
             if (remaining.compareTo(SHORTEST) < 0) {
-                return unanswered("no time was left to sign");
+                return unanswered(ReasonCode.TOO_LATE.because());
             }
             Optional<VerifiedKey> key = keys.apply(id);
             if (key.isEmpty()) {
-                return unanswered("this member has no such key");
+                return unanswered(ReasonCode.KEY_UNUSABLE.because(id.chainId()));
             }
-            return signing.apply(key.get()).exceptionally(failure -> {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                String reason = cause.getMessage() == null ? "not in time" : cause.getMessage();
-                return new Unanswered("the key gave no signature: " + reason);
-            });
+            return signing.apply(key.get())
+                    .exceptionally(failure -> new Unanswered(ReasonCode.KEY_FAILED.because(PlainCause.of(failure))));
         }
 
         private static CompletableFuture<SignatureResult> sign(
@@ -434,7 +444,7 @@ public final class LeaderSigning {
                     || !message.get()
                             .at()
                             .equals(Optional.of(request.reservation().at()))) {
-                return unanswered("the decision is about another position");
+                return defect("the decision is about another position");
             }
             Instant timestamp = message.get() instanceof CanonicalVote vote
                     ? vote.timestamp()
@@ -444,7 +454,7 @@ public final class LeaderSigning {
                             ? Optional.empty()
                             : request.extensionBytes();
             if (extension.isPresent() && !isPrecommitForBlock(message.get())) {
-                return unanswered("an extension belongs to a precommit for a block only");
+                return defect("an extension belongs to a precommit for a block only");
             }
             CompletableFuture<ByteString> signature = key.sign(reserved, remaining);
             if (extension.isEmpty()) {
@@ -462,39 +472,6 @@ public final class LeaderSigning {
             return message instanceof CanonicalVote vote
                     && vote.messageType() == Step.PRECOMMIT.messageType()
                     && !vote.blockId().isNil();
-        }
-
-        /** The sentence for the validator node's log: reason, requested h/r/s, last h/r/s, and what helps. */
-        static String describe(KeyId key, HeightRoundStep asked, Decision.Refuse refusal) {
-            String positions = ": asked " + asked + ", last " + refusal.last().asMark();
-            return switch (refusal.reason()) {
-                case NOT_ENROLLED ->
-                    "key is not enrolled on chain " + key.chainId() + ": asked " + asked
-                            + "; raftkms cluster status names the command that enrols it";
-                case SEALED ->
-                    "key is sealed on chain " + key.chainId() + ": it was handed to another signer or cluster"
-                            + positions
-                            + "; if that one signs now, stop this member; to use it here again, import the other signer's newest state file: raftkms state import";
-                case PAUSED ->
-                    "key is paused on chain " + key.chainId() + positions + "; run: raftkms resume -c FILE --chain-id "
-                            + key.chainId();
-                case CONFLICT -> "conflicting data: other bytes were signed at this height, round and step" + positions;
-                case HEIGHT_REGRESSION -> "height regression" + positions;
-                case ROUND_REGRESSION -> "round regression" + positions;
-                case STEP_REGRESSION -> "step regression" + positions;
-                case BEYOND_JUMP_LIMIT ->
-                    "height is too far above the last one" + positions
-                            + "; if the chain really is there, run: raftkms state raise";
-                case UNCONFIRMED ->
-                    "the chain has not confirmed the high-water mark yet" + positions
-                            + "; signing begins with the prevote that follows precommits for two blocks in a row; if the whole"
-                            + " chain stands, and nobody has signed with the key at that height: raftkms state raise --chain-waits";
-                case GUESSED ->
-                    "another vote was reserved here by a member that led before, and may have been signed" + positions
-                            + "; the next vote is not affected; only if the whole chain waits for this one: raftkms state"
-                            + " free --chain-id " + key.chainId();
-                case MALFORMED -> "sign bytes do not decode to this chain and position" + positions;
-            };
         }
     }
 }

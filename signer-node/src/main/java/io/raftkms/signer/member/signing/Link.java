@@ -3,10 +3,13 @@ package io.raftkms.signer.member.signing;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
@@ -26,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /**
  * Provides one validator node with a signer: dials it, parks the connection, serves the node when admitted, and dials
@@ -86,7 +90,7 @@ final class Link implements ConnectionOwner {
     private long requests;
     private Optional<HeightRoundStep> lastAsked = Optional.empty();
     private Optional<Duration> roundTrip = Optional.empty();
-    private Optional<String> lastError = Optional.empty();
+    private Optional<Reason> lastError = Optional.empty();
     private LastAnswers answers = LastAnswers.NONE;
 
     private RequestHandler current;
@@ -95,8 +99,8 @@ final class Link implements ConnectionOwner {
     private boolean awaitingLeader;
     private boolean stopping;
     private int turnedAway;
-    private Optional<String> makesWay = Optional.empty();
-    private Optional<String> passesOn = Optional.empty();
+    private Optional<Reason> makesWay = Optional.empty();
+    private Optional<Reason> passesOn = Optional.empty();
     private long passesOnSinceNanos;
 
     /**
@@ -157,8 +161,9 @@ final class Link implements ConnectionOwner {
             }
             return;
         }
-        report.dialFailed(failure);
-        lastError = Optional.of(LinkReport.describe(failure));
+        Reason why = LinkReport.describe(failure);
+        report.dialFailed(why);
+        lastError = Optional.of(why);
         publish();
         if (stopping) {
             finishStop();
@@ -214,12 +219,12 @@ final class Link implements ConnectionOwner {
 
     @Override
     public void answered(
-            RequestHandler connection, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
-        answers = answers.withAnswer(request, outcome, detail, took, clock.instant());
+            RequestHandler connection, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
+        answers = answers.withAnswer(settings.id(), request, outcome, why, took, clock.instant());
         publish();
-        member.events().forEach(events -> events.answered(settings.id(), request, outcome, detail, took));
+        member.events().forEach(events -> events.answered(settings.id(), request, outcome, why, took));
         if (connection == current && makesWay.isPresent() && DecisionLog.isPrecommit(request)) {
-            String because = makesWay.get();
+            Reason because = makesWay.get();
             // The answer is only written after this method returns.
             loop.execute(() -> connection.closeWhenIdle(CloseReason.OTHER_IS_NEARER, because));
             makesWay = Optional.empty();
@@ -237,7 +242,7 @@ final class Link implements ConnectionOwner {
     }
 
     @Override
-    public void ended(RequestHandler connection, CloseReason ending, String reason) {
+    public void ended(RequestHandler connection, CloseReason ending, Reason reason) {
         current = null;
         makesWay = Optional.empty();
         passesOn = Optional.empty();
@@ -283,11 +288,11 @@ final class Link implements ConnectionOwner {
      */
     private void leaveIfUseless(RequestHandler connection) {
         if (!hasKey()) {
-            connection.closeNow(CloseReason.KEY_WITHHELD, withheld(settings));
+            connection.closeNow(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
         } else if (settings.mode() == LinkMode.LEADER && !watch.leading()) {
-            connection.closeNow(CloseReason.STEPPED_DOWN, "this member is no longer the leader");
+            connection.closeNow(CloseReason.STEPPED_DOWN, ReasonCode.STEPPED_DOWN.because());
         } else if (state == LinkState.ADMITTED && !watch.leaderHeard() && connection.isIdle()) {
-            connection.closeNow(CloseReason.LACK_OF_LEADER, "the cluster has no leader");
+            connection.closeNow(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard"));
         }
     }
 
@@ -295,7 +300,8 @@ final class Link implements ConnectionOwner {
      * Lets the node turn to another member after its next precommit, since it then asks for nothing until the next
      * height. A parked link passes the node on at its first request, if that comes soon.
      */
-    void yieldToOtherMember(String because) {
+    void yieldToOtherMember(String sentence) {
+        Reason because = ReasonCode.OTHER_IS_NEARER.because(sentence);
         loop.execute(() -> {
             makesWay = Optional.of(because).filter(why -> state == LinkState.ADMITTED);
             passesOn = Optional.of(because).filter(why -> state == LinkState.PARKED);
@@ -312,7 +318,7 @@ final class Link implements ConnectionOwner {
                 current.drain();
                 after(timings.drain(), () -> {
                     if (current != null) {
-                        current.reset(CloseReason.STOPPED, "this member is shutting down");
+                        current.reset(CloseReason.STOPPED, ReasonCode.STOPPED.because());
                     }
                 });
             } else if (!dialing) {
@@ -381,11 +387,6 @@ final class Link implements ConnectionOwner {
         return settings.mode() == LinkMode.LEADER ? watch.leading() : !awaitingLeader || watch.leaderHeard();
     }
 
-    static String withheld(LinkSettings link) {
-        return "this member's key for chain " + link.chainId()
-                + " is not the enrolled key; not offering it to the node";
-    }
-
     private void cancelDial() {
         if (nextDial != null) {
             nextDial.cancel(false);
@@ -432,20 +433,20 @@ final class Link implements ConnectionOwner {
             this.settings = settings;
         }
 
-        static String describe(Throwable failure) {
-            Throwable cause = failure.getCause() != null ? failure.getCause() : failure;
+        static Reason describe(Throwable failure) {
+            Throwable cause = PlainCause.unwrapped(failure);
             if (cause instanceof UnknownHostException) {
-                return "unknown host " + cause.getMessage();
+                return ReasonCode.UNKNOWN_HOST.because(PlainCause.of(cause));
             }
-            if (cause instanceof FileNotFoundException) {
-                return "the node's socket does not exist";
+            if (cause instanceof FileNotFoundException || cause.getCause() instanceof FileNotFoundException) {
+                return ReasonCode.NODE_NOT_LISTENING.because("the node's socket does not exist");
             }
-            String text = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
-            return text.contains("Connection refused") ? "connection refused" : text;
+            ReasonCode code = PlainCause.isRefused(cause) ? ReasonCode.NODE_NOT_LISTENING : ReasonCode.NODE_UNREACHABLE;
+            return code.because(PlainCause.of(cause));
         }
 
-        void dialFailed(Throwable failure) {
-            complain("cannot connect to " + settings.address() + ": " + describe(failure) + "; retrying");
+        void dialFailed(Reason why) {
+            once(LOG.atWarn(), "cannot connect to " + settings.address() + ": ", why.adding("; retrying"));
         }
 
         void progressed(LinkState state, Optional<NodeId> peer) {
@@ -488,9 +489,10 @@ final class Link implements ConnectionOwner {
             justAdmitted = false;
         }
 
-        void ended(CloseReason ending, String reason) {
+        void ended(CloseReason ending, Reason reason) {
             switch (ending) {
-                case PEER_CLOSED, CONNECTION_LOST, STEPPED_DOWN, OTHER_IS_NEARER, STOPPED -> inform(reason);
+                case PEER_CLOSED, CONNECTION_LOST, STEPPED_DOWN, OTHER_IS_NEARER, STOPPED ->
+                    once(LOG.atInfo(), "", reason);
                 case LACK_OF_LEADER,
                         KEY_WITHHELD,
                         CHAIN_OF_OTHERS,
@@ -498,26 +500,16 @@ final class Link implements ConnectionOwner {
                         READ_TIMEOUT,
                         VIOLATION,
                         WRONG_NODE,
-                        DEFECT -> complain("link reset: " + reason);
+                        DEFECT -> once(LOG.atWarn(), "link reset: ", reason);
             }
         }
 
-        private void inform(String text) {
-            if (changed(text)) {
-                LOG.info("[{}] {}", settings.id(), text);
+        private void once(LoggingEventBuilder line, String event, Reason reason) {
+            String text = event + reason;
+            if (!text.equals(lastComplaint)) {
+                DecisionLog.withCode(line, reason).log("[{}] {}", settings.id(), text);
             }
-        }
-
-        private void complain(String text) {
-            if (changed(text)) {
-                LOG.warn("[{}] {}", settings.id(), text);
-            }
-        }
-
-        private boolean changed(String text) {
-            boolean changed = !text.equals(lastComplaint);
             lastComplaint = text;
-            return changed;
         }
     }
 }

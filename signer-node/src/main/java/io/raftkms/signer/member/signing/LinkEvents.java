@@ -4,10 +4,12 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Receives the events of links, on their event loops: must not block. */
 public interface LinkEvents extends PhaseTimes {
@@ -25,12 +27,12 @@ public interface LinkEvents extends PhaseTimes {
     /**
      * A request was answered, or ended without an answer.
      *
-     * @param detail description of the refusal, or reason for the silence; otherwise empty
+     * @param why the reason of a refusal, a silence or a dropped answer; otherwise empty
      * @param took time from the complete request to the answer
      */
-    default void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {}
+    default void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {}
 
-    default void ended(LinkId link, CloseReason ending, String reason) {}
+    default void ended(LinkId link, CloseReason ending, Reason reason) {}
 
     @Override
     default void took(Phase phase, long nanos) {}

@@ -8,11 +8,15 @@ import io.raftkms.signer.common.message.PositionText;
 import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.common.message.Situation;
+import io.raftkms.signer.member.signing.LinkStatus.LastAnswers;
+import io.raftkms.signer.member.signing.LinkStatus.LastAnswers.Failure;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * What is wrong on one link, as members and relays report it. The JSON form is final: fields may be added, but never
@@ -26,6 +30,8 @@ import java.util.Optional;
  */
 public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Unsigned rawBytes) {
     public static final LinkReasons NONE = new LinkReasons(null, null, null, null);
+
+    private static final Pattern PLAIN_CHAIN_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
 
     /** What a node asks for. */
     public enum RequestKind {
@@ -59,7 +65,7 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
      * @param asked its h/r/s; null for raw bytes and the public key
      * @param mark the h/r/s against which the rule refused it; null for other reasons
      * @param onlyNil whether the node keeps voting for nil, so that its requests do not confirm a mark
-     * @param otherChain the chain that it named; null if that is the chain of the link
+     * @param otherChain the chain that it named; null if that is the chain of the link, or no plain chain id
      */
     public record Unsigned(
             String code,
@@ -72,6 +78,12 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
             String mark,
             boolean onlyNil,
             String otherChain) {
+        /** A node or a relay chooses the other chain, and advice puts it into a command. */
+        public Unsigned {
+            otherChain =
+                    otherChain != null && PLAIN_CHAIN_ID.matcher(otherChain).matches() ? otherChain : null;
+        }
+
         public ReasonCode reasonCode() {
             return ReasonCode.ofWord(code);
         }
@@ -96,15 +108,23 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
     }
 
     public static LinkReasons of(LinkStatus link, Instant now) {
-        Optional<LinkStatus.LastAnswers.Failure> last = link.answers().last();
-        return ofOlder(
-                link.lastError().orElse(null),
-                link.lastAsked().map(HeightRoundStep::toString).orElse(null),
-                link.answers().failures(),
-                last.map(one -> Math.max(0, Duration.between(one.at(), now).toMillis()))
-                        .orElse(null),
-                last.map(LinkStatus.LastAnswers.Failure::refused).orElse(false),
-                last.map(LinkStatus.LastAnswers.Failure::reason).orElse(null));
+        LastAnswers answers = link.answers();
+        Function<Failure, Unsigned> reported = failure -> new Unsigned(
+                failure.why().code().word(),
+                failure.reason(),
+                failure.kind().word(),
+                failure.refused(),
+                failure.inRow(),
+                Math.max(0, Duration.between(failure.at(), now).toMillis()),
+                failure.asked().map(HeightRoundStep::toString).orElse(null),
+                failure.why().mark().map(HeightRoundStep::toString).orElse(null),
+                answers.precommits().onlyNil(),
+                failure.otherChain().orElse(null));
+        return new LinkReasons(
+                link.error().map(error -> error.code().word()).orElse(null),
+                answers.last().map(reported).orElse(null),
+                answers.proposal().map(reported).orElse(null),
+                answers.rawBytes().map(reported).orElse(null));
     }
 
     /** From the fields of a link's report that has no reasons, because an older release made it or passed it on. */
@@ -129,7 +149,7 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
                 lastAsked,
                 reason.mark().map(HeightRoundStep::toString).orElse(null),
                 false,
-                null);
+                OlderReasons.otherChain(sentence).orElse(null));
         return new LinkReasons(errorCode, last, null, null);
     }
 

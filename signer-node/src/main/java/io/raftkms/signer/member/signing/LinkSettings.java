@@ -68,9 +68,14 @@ public record LinkSettings(
      * The name of a link in logs and metrics.
      *
      * @param chainId the chain of the link
-     * @param validator the validator node's name or address
+     * @param validator the validator node's name or address; on a member that a relay asks, {@code relay:NAME}
+     * @param relay on a member that a relay asks, where the request came from
      */
-    public record LinkId(String chainId, String validator) {
+    public record LinkId(String chainId, String validator, Optional<RelayCopy> relay) {
+        public LinkId(String chainId, String validator) {
+            this(chainId, validator, Optional.empty());
+        }
+
         /** Whether a request names another chain than that of this link. */
         public boolean isForAnotherChain(PrivvalRequest request) {
             return request instanceof PrivvalRequest.OfChain named
@@ -82,6 +87,15 @@ public record LinkSettings(
             return chainId + "@" + validator;
         }
     }
+
+    /**
+     * One of the processes that use the certificate of a relay.
+     *
+     * @param address the IP address from which it calls
+     * @param instance its host name and HTTP port, as it states them; empty if it does not
+     * @param node the address of the validator node that asked, as the relay states it
+     */
+    public record RelayCopy(String address, String instance, String node) {}
 
     /**
      * Time limits and pauses of a link.

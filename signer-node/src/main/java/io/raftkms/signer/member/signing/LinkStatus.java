@@ -5,7 +5,9 @@ import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
+import io.raftkms.signer.member.signing.LinkReasons.RequestKind;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,7 +23,7 @@ import java.util.Optional;
  * @param lastAsked position of the latest request for a vote or proposal, if any
  * @param roundTrip round trip time to the node, measured at the last connect; empty before the first, and if the system
  *     does not provide it
- * @param lastError why the last connection or dial attempt ended; empty once the node is connected again
+ * @param error why the last connection or dial attempt ended; empty once the node is connected again
  * @param answers what became of the last votes and proposals
  */
 public record LinkStatus(
@@ -34,8 +36,13 @@ public record LinkStatus(
         long requests,
         Optional<HeightRoundStep> lastAsked,
         Optional<Duration> roundTrip,
-        Optional<String> lastError,
+        Optional<Reason> error,
         LastAnswers answers) {
+    /** The sentence of {@link #error}. */
+    public Optional<String> lastError() {
+        return error.map(Reason::sentence);
+    }
+
     /** The state of a link; the table at {@link Link} shows the transitions. Reports show {@link #text()}. */
     public enum LinkState {
         /** There is no connection: the link is dialing, or will dial after the redial pause. */
@@ -74,39 +81,133 @@ public record LinkStatus(
      *
      * @param signed when the last signature was sent, if any
      * @param late how many signatures in a row, up to the last one, took longer than {@link #LATE}
-     * @param failures how many requests have got no signature since then
-     * @param last the latest of these
+     * @param last the latest request that has got no signature since then
+     * @param proposal the latest proposal, if it got no signature
+     * @param rawBytes the latest request for raw bytes, if it got no signature
      */
-    public record LastAnswers(Optional<Instant> signed, long late, long failures, Optional<Failure> last) {
+    public record LastAnswers(
+            Optional<Instant> signed,
+            long late,
+            Optional<Failure> last,
+            Optional<Failure> proposal,
+            Optional<Failure> rawBytes,
+            Precommits precommits) {
         /** A vote that is signed later may miss its block. */
         static final Duration LATE = Duration.ofSeconds(1);
 
-        public static final LastAnswers NONE = new LastAnswers(Optional.empty(), 0, 0, Optional.empty());
+        public static final LastAnswers NONE = new LastAnswers(
+                Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Precommits.NONE);
 
         /**
          * A request without a signature.
          *
          * @param refused false if there was no answer at all, and the node asks again
+         * @param inRow how many requests in a row, up to this one, got no signature
+         * @param asked empty for raw bytes and the public key
+         * @param otherChain the chain that the request named, if that is not the chain of the link
          */
-        public record Failure(Instant at, boolean refused, String reason) {}
+        public record Failure(
+                Instant at,
+                boolean refused,
+                Reason why,
+                RequestKind kind,
+                long inRow,
+                Optional<HeightRoundStep> asked,
+                Optional<String> otherChain) {
+            /** The sentence of {@link #why}. */
+            public String reason() {
+                return why.sentence();
+            }
 
-        LastAnswers withAnswer(PrivvalRequest request, Outcome outcome, String detail, Duration took, Instant now) {
-            boolean vote = request instanceof PrivvalRequest.Sign;
+            private Optional<Failure> after(Optional<Failure> before) {
+                long count = before.map(Failure::inRow).orElse(0L) + 1;
+                return Optional.of(new Failure(at, refused, why, kind, count, asked, otherChain));
+            }
+        }
+
+        /**
+         * The precommits that were refused since the last signature.
+         *
+         * @param forNil how many were for nil
+         * @param forBlocksInRow how many of the latest ones were for blocks
+         */
+        public record Precommits(long forNil, long forBlocksInRow) {
+            static final Precommits NONE = new Precommits(0, 0);
+
+            /** Whether the node keeps voting for nil. Only precommits for two blocks in a row confirm a mark. */
+            public boolean onlyNil() {
+                return forNil >= 2 && forBlocksInRow < 2;
+            }
+
+            private Precommits after(PrivvalRequest refused) {
+                if (!DecisionLog.isPrecommit(refused)) {
+                    return this;
+                }
+                return ((PrivvalRequest.SignVote) refused).vote().blockId().isNil()
+                        ? new Precommits(forNil + 1, 0)
+                        : new Precommits(forNil, forBlocksInRow + 1);
+            }
+        }
+
+        /** How many votes, proposals and requests for the public key have failed since the last signature. */
+        public long failures() {
+            return last.map(Failure::inRow).orElse(0L);
+        }
+
+        LastAnswers withAnswer(
+                LinkId link,
+                PrivvalRequest request,
+                Outcome outcome,
+                Optional<Reason> why,
+                Duration took,
+                Instant now) {
+            boolean unimportant = request instanceof PrivvalRequest.Ping
+                    || (request instanceof PrivvalRequest.PubKey && outcome == Outcome.SILENT);
+            if (unimportant) {
+                return this;
+            }
             return switch (outcome) {
-                case SIGNED -> vote ? signed(took, now) : this;
-                case REFUSED ->
-                    vote || request instanceof PrivvalRequest.PubKey ? failed(new Failure(now, true, detail)) : this;
-                case SILENT -> vote ? failed(new Failure(now, false, detail)) : this;
-                case DROPPED, PUBLIC_KEY, PONG -> this;
+                case SIGNED -> signed(RequestKind.of(request), took, now);
+                case REFUSED, SILENT -> failed(link, request, outcome == Outcome.REFUSED, why.orElseThrow(), now);
+                // The node is on the link's chain now.
+                case PUBLIC_KEY ->
+                    last.flatMap(Failure::otherChain).isPresent()
+                            ? new LastAnswers(
+                                    signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE)
+                            : this;
+                case DROPPED, PONG -> this;
             };
         }
 
-        private LastAnswers signed(Duration took, Instant now) {
-            return new LastAnswers(Optional.of(now), took.compareTo(LATE) > 0 ? late + 1 : 0, 0, Optional.empty());
+        private LastAnswers signed(RequestKind kind, Duration took, Instant now) {
+            if (kind == RequestKind.RAW_BYTES) {
+                return new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits);
+            }
+            return new LastAnswers(
+                    Optional.of(now),
+                    took.compareTo(LATE) > 0 ? late + 1 : 0,
+                    Optional.empty(),
+                    kind == RequestKind.PROPOSAL ? Optional.empty() : proposal,
+                    rawBytes,
+                    Precommits.NONE);
         }
 
-        private LastAnswers failed(Failure failure) {
-            return new LastAnswers(signed, late, failures + 1, Optional.of(failure));
+        private LastAnswers failed(LinkId link, PrivvalRequest request, boolean refused, Reason why, Instant now) {
+            RequestKind kind = RequestKind.of(request);
+            Optional<String> otherChain = link.isForAnotherChain(request)
+                    ? Optional.of(((PrivvalRequest.OfChain) request).chainId())
+                    : Optional.empty();
+            Failure failure = new Failure(now, refused, why, kind, 1, DecisionLog.position(request), otherChain);
+            if (kind == RequestKind.RAW_BYTES) {
+                return new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits);
+            }
+            return new LastAnswers(
+                    signed,
+                    late,
+                    failure.after(last),
+                    kind == RequestKind.PROPOSAL ? failure.after(proposal) : proposal,
+                    rawBytes,
+                    refused ? precommits.after(request) : precommits);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.HandshakeHandler.Begun;
 import io.raftkms.signer.member.signing.HandshakeHandler.Established;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
@@ -67,8 +68,9 @@ final class NoiseHandler extends ChannelDuplexHandler {
             begun = true;
             HandshakeHandler.requireNoHttp(received);
             if (HandshakeHandler.text(received).startsWith(SECRET_CONNECTION)) {
-                throw new ViolationException("addr is noise://, but the node answers as on tcp:// or on its P2P port;"
-                        + " for noise:// it needs CometBFT v0.40 or later, and " + listenLine());
+                throw ViolationException.wrongPort(
+                        "addr is noise://, but the node answers as on tcp:// or on its P2P port;"
+                                + " for noise:// it needs CometBFT v0.40 or later, and " + listenLine());
             }
             ctx.fireUserEventTriggered(new Begun());
         }
@@ -91,13 +93,13 @@ final class NoiseHandler extends ChannelDuplexHandler {
         } catch (WrongPeerException wrong) {
             throw new ViolationException(
                     CloseReason.WRONG_NODE,
-                    "the validator node has peer id " + wrong.proved() + " (node id "
+                    ReasonCode.WRONG_NODE.because("the validator node has peer id " + wrong.proved() + " (node id "
                             + wrong.proved().nodeId() + "), but addr pins "
                             + address.noisePin().orElseThrow()
-                            + "; change addr only to what \"cometbft show-node-id --libp2p\" prints on your node",
+                            + "; change addr only to what \"cometbft show-node-id --libp2p\" prints on your node"),
                     wrong);
         } catch (NoiseException broken) {
-            throw new ViolationException(CloseReason.VIOLATION, "Noise: " + broken.getMessage(), broken);
+            throw new ViolationException("Noise: " + broken.getMessage(), broken);
         }
     }
 
@@ -116,9 +118,10 @@ final class NoiseHandler extends ChannelDuplexHandler {
                 && ctx.executor().ticker().nanoTime() - establishedNanos < REJECTED_WITHIN.toNanos()) {
             ctx.fireExceptionCaught(new ViolationException(
                     CloseReason.WRONG_NODE,
-                    "the validator node closed the connection right after the handshake, as it does if it admits"
-                            + " another peer id. All members need the same secret_key file; for that of this member,"
-                            + " the node needs " + listenLine(),
+                    ReasonCode.WRONG_NODE.because(
+                            "the validator node closed the connection right after the handshake, as it does if it admits"
+                                    + " another peer id. All members need the same secret_key file; for that of this member,"
+                                    + " the node needs " + listenLine()),
                     null));
         }
         ctx.fireChannelInactive();

@@ -7,6 +7,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
@@ -46,7 +47,7 @@ final class ReceivedSignatures {
                         ? signing.reservation().at()
                         : ((RawBytesRequest) asked).request().uniqueId(),
                 asked.key().chainId());
-        return new Unanswered("the leader's signature does not fit the request");
+        return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the leader's signature does not fit the request"));
     }
 
     private static boolean fits(SignatureVerifier verifier, SigningRequest asked, Signed signed) {

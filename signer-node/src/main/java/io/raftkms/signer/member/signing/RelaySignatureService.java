@@ -1,8 +1,11 @@
 package io.raftkms.signer.member.signing;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
@@ -25,6 +28,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
@@ -79,6 +83,7 @@ public final class RelaySignatureService implements SignatureService {
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Runnable askedAnother;
+    private final Supplier<String> instance;
     private final ReceivedSignatures received = new ReceivedSignatures();
     private final Deque<Long> latestNanos = new ArrayDeque<>();
 
@@ -86,13 +91,19 @@ public final class RelaySignatureService implements SignatureService {
      * @param timer not shut down here
      * @param nanoTime the monotonic clock of the timer and of the links
      * @param askedAnother is told of each request for which more than one member is asked
+     * @param instance names this copy of the relay, for the audit of members
      */
     public RelaySignatureService(
-            Members members, ScheduledExecutorService timer, LongSupplier nanoTime, Runnable askedAnother) {
+            Members members,
+            ScheduledExecutorService timer,
+            LongSupplier nanoTime,
+            Runnable askedAnother,
+            Supplier<String> instance) {
         this.members = members;
         this.timer = timer;
         this.nanoTime = nanoTime;
         this.askedAnother = askedAnother;
+        this.instance = instance;
     }
 
     @Override
@@ -139,12 +150,12 @@ public final class RelaySignatureService implements SignatureService {
         private Member first;
         private boolean several;
         private Optional<Refused> byLedger = Optional.empty();
-        private String lastReason = "no member has answered";
+        private Reason lastReason = ReasonCode.MEMBERS_UNREACHABLE.because("in time");
         private Future<?> next = CompletableFuture.completedFuture(null);
 
         OpenRequest(LeaderRequest request, long receivedNanos) {
             this.request = request;
-            this.bytes = ForwardCodec.encode(request);
+            this.bytes = ForwardCodec.encode(request, instance.get());
             this.receivedNanos = receivedNanos;
         }
 
@@ -156,10 +167,7 @@ public final class RelaySignatureService implements SignatureService {
             long now = nanoTime.getAsLong();
             Duration left = HoldLimits.HOLD.minusNanos(now - receivedNanos);
             if (byLedger.isPresent() || left.isNegative() || left.isZero()) {
-                end(
-                        byLedger.isPresent()
-                                ? byLedger.get()
-                                : new Unanswered("held for " + HoldLimits.HOLD.toMillis() + " ms: " + lastReason));
+                end(byLedger.isPresent() ? byLedger.get() : new Unanswered(lastReason.heldFor(HoldLimits.HOLD)));
                 return;
             }
             List<Member> all = members.inOrder(request.key());
@@ -197,10 +205,10 @@ public final class RelaySignatureService implements SignatureService {
         private SignatureResult resultOf(byte[] reply, Throwable failure) {
             try {
                 return failure != null
-                        ? new Unanswered(String.valueOf(failure.getMessage()))
+                        ? new Unanswered(ReasonCode.MEMBERS_UNREACHABLE.because("(" + PlainCause.of(failure) + ")"))
                         : received.verified(request, ForwardCodec.decodeResult(reply));
             } catch (ForwardFormatException e) {
-                return new Unanswered(e.getMessage());
+                return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because(e.getMessage()));
             }
         }
 
@@ -218,7 +226,11 @@ public final class RelaySignatureService implements SignatureService {
                 return;
             }
             if (answer instanceof Unanswered unanswered) {
-                lastReason = unanswered.reason();
+                // What a member says explains more than the silence of another one.
+                if (unanswered.reason().code() != ReasonCode.MEMBERS_UNREACHABLE
+                        || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
+                    lastReason = unanswered.reason();
+                }
                 failedNanos.put(member, nanoTime.getAsLong());
             } else if (answer instanceof Refused refused && !refused.byLedger()) {
                 lastReason = refused.reason();

@@ -2,13 +2,17 @@ package io.raftkms.signer.member.signing;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
+import io.raftkms.signer.member.signing.LinkSettings.RelayCopy;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
@@ -66,21 +70,27 @@ public final class RelayedRequests {
      *
      * @param deadline what is left of the relay's hold time
      */
-    public CompletableFuture<byte[]> sign(RelayIdentity relay, byte[] bytes, Duration deadline) {
+    public CompletableFuture<byte[]> sign(RelayCaller caller, byte[] bytes, Duration deadline) {
+        RelayIdentity relay = caller.identity();
         LeaderRequest request;
+        RelayCopy copy;
         try {
             request = ForwardCodec.decodeRequest(bytes);
+            copy = new RelayCopy(caller.address(), ForwardCodec.decodeRelayInstance(bytes), request.validator());
         } catch (ForwardFormatException e) {
-            return reply(new Unanswered("the request is not valid: " + e.getMessage()));
+            return reply(
+                    new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the request is not valid: " + e.getMessage())));
         }
-        Optional<String> refusal = barred.apply(relay.name()).or(() -> whyNotFor(relay, request.key()));
+        Optional<Reason> refusal = barred.apply(relay.name())
+                .map(ReasonCode.RELAY_REVOKED::because)
+                .or(() -> whyNotFor(relay, request.key()));
         if (refusal.isPresent()) {
             return reply(Refused.byMember(refusal.get()));
         }
         // The node has been waiting since the relay received the request, perhaps for another member.
         long waited = Math.max(0, HoldLimits.HOLD.minus(deadline).toNanos());
         long receivedNanos = nanoTime.getAsLong() - waited;
-        LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()));
+        LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()), Optional.of(copy));
         long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         signatures
@@ -96,13 +106,11 @@ public final class RelayedRequests {
         return reply;
     }
 
-    private Optional<String> whyNotFor(RelayIdentity relay, KeyId key) {
+    private Optional<Reason> whyNotFor(RelayIdentity relay, KeyId key) {
         if (!relay.chains().contains(key.chainId())) {
-            return Optional.of("the certificate of relay " + relay.name() + " does not name chain " + key.chainId());
+            return Optional.of(ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), key.chainId()));
         }
-        return hasKey.test(key)
-                ? Optional.empty()
-                : Optional.of("the members that answer do not have this key on chain " + key.chainId());
+        return hasKey.test(key) ? Optional.empty() : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because(key.chainId()));
     }
 
     /** @param awaited false if the relay has its answer from another member, or has ended */
@@ -111,21 +119,21 @@ public final class RelayedRequests {
             return;
         }
         Outcome outcome;
-        String detail;
+        Optional<Reason> why;
         if (!awaited) {
             outcome = Outcome.DROPPED;
-            detail = "the relay no longer waits";
+            why = Optional.of(ReasonCode.NOT_AWAITED.because("the relay"));
         } else if (result instanceof Refused refused) {
             outcome = Outcome.REFUSED;
-            detail = refused.reason();
+            why = Optional.of(refused.reason());
         } else if (result instanceof Unanswered unanswered) {
             outcome = Outcome.SILENT;
-            detail = unanswered.reason();
+            why = Optional.of(unanswered.reason());
         } else {
             outcome = Outcome.SIGNED;
-            detail = "";
+            why = Optional.empty();
         }
-        events.forEach(one -> one.answered(link, request, outcome, detail, took));
+        events.forEach(one -> one.answered(link, request, outcome, why, took));
     }
 
     private static CompletableFuture<byte[]> reply(SignatureResult result) {

@@ -9,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.Delimited;
@@ -22,6 +23,8 @@ import io.raftkms.protocol.privval.ReplyCodec;
 import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
@@ -75,6 +78,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     /** CometBFT's own signer always sends this code; nodes only log it. */
     private static final int ERROR_CODE = 0;
 
+    /** The node's log gets no advice of its own: only the status knows enough to give any. */
+    private static final String WHERE_TO_LOOK = "; raftkms cluster status says what to do";
+
+    private static final String SECOND_REQUEST = "a second request arrived before the answer to the first";
+
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
     private final LinkSettings settings;
@@ -94,7 +102,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private long answeredNanos;
     private boolean answered;
     private CloseReason ending = CloseReason.PEER_CLOSED;
-    private String reason = "the validator node closed the connection";
+    private Reason reason = ReasonCode.NODE_CLOSED.because();
 
     /** Receives reports of one connection for its link, on the link's event loop. */
     interface ConnectionOwner {
@@ -107,10 +115,15 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
         void received(PrivvalRequest request);
 
-        void answered(RequestHandler connection, PrivvalRequest request, Outcome outcome, String detail, Duration took);
+        void answered(
+                RequestHandler connection,
+                PrivvalRequest request,
+                Outcome outcome,
+                Optional<Reason> why,
+                Duration took);
 
         /** The connection has ended; called once for every connection that called {@link #progressed}. */
-        void ended(RequestHandler connection, CloseReason ending, String reason);
+        void ended(RequestHandler connection, CloseReason ending, Reason reason);
     }
 
     /** A request that has no answer yet. Two of them are the same only if they are the same object. */
@@ -129,21 +142,29 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     /** Why the connection will end, as soon as no request is outstanding and the last answer has reached the node. */
-    private record PendingClose(CloseReason why, String because) {}
+    private record PendingClose(CloseReason why, Reason because) {}
 
     /** The node sent something that no validator node sends, or is another one; the connection is closed by RST. */
     static final class ViolationException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final CloseReason ending;
+        private final transient Reason reason;
 
-        ViolationException(CloseReason ending, String message, Throwable cause) {
-            super(message, cause);
+        ViolationException(CloseReason ending, Reason reason, Throwable cause) {
+            super(reason.sentence(), cause);
             this.ending = ending;
+            this.reason = reason;
         }
 
-        ViolationException(String message) {
-            this(CloseReason.VIOLATION, message, null);
+        /** A violation of the protocol. */
+        ViolationException(String what, Throwable cause) {
+            this(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(what), cause);
+        }
+
+        /** Something else than the node's port for signers answers. */
+        static ViolationException wrongPort(String what) {
+            return new ViolationException(CloseReason.VIOLATION, ReasonCode.WRONG_PORT.because(what), null);
         }
     }
 
@@ -170,13 +191,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                     }
                     if (input.hasRemaining()) {
                         // The node cannot have seen the answer to the first request.
-                        throw new ViolationException("a second request arrived before the answer to the first");
+                        throw new ViolationException(SECOND_REQUEST, null);
                     }
                     request = RequestCodec.decode(body.get());
                 } catch (MessageLengthException bad) {
-                    throw new ViolationException(CloseReason.VIOLATION, "bad frame: " + bad.getMessage(), bad);
+                    throw new ViolationException("bad frame: " + bad.getMessage(), bad);
                 } catch (UndecodableMessageException bad) {
-                    throw new ViolationException(CloseReason.VIOLATION, "bad message: " + bad.getMessage(), bad);
+                    throw new ViolationException("bad message: " + bad.getMessage(), bad);
                 }
                 took(Phase.DECODE, began);
                 ctx.fireChannelRead(request);
@@ -220,7 +241,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             return; // the connection was just reset, so this request no longer counts
         }
         if (outstanding != null) {
-            reset(CloseReason.VIOLATION, "a second request arrived before the answer to the first");
+            reset(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(SECOND_REQUEST));
             return;
         }
         if (departure != null) {
@@ -250,13 +271,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         PrivvalRequest request = asked.request;
         if (request instanceof PrivvalRequest.Ping) {
             if (member.watch().leaderHeard()) {
-                reply(asked, ReplyCodec.pong(), Outcome.PONG, "");
+                reply(asked, ReplyCodec.pong(), Outcome.PONG, Optional.empty());
             } else {
-                reset(CloseReason.LACK_OF_LEADER, "ping received while there is no leader");
+                reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard, and the node sent a ping"));
             }
             return;
         }
-        Optional<String> refusal = refusal(request);
+        Optional<Reason> refusal = refusal(request);
         if (refusal.isPresent()) {
             // A mistyped chain id on one member must not cost votes that the others can sign.
             if (settings.id().isForAnotherChain(request)
@@ -269,37 +290,37 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
         Optional<ConsensusPublicKey> key = member.signatures().publicKey(settings.chainId(), settings.name());
         if (key.isEmpty()) {
-            reset(CloseReason.KEY_WITHHELD, Link.withheld(settings));
+            reset(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
         } else if (request instanceof PrivvalRequest.PubKey) {
-            reply(asked, ReplyCodec.pubKey(key.get()), Outcome.PUBLIC_KEY, "");
+            reply(asked, ReplyCodec.pubKey(key.get()), Outcome.PUBLIC_KEY, Optional.empty());
         } else {
             sign(asked, key.get());
         }
     }
 
     /** Why this link answers a request with an error, whatever the cluster would say. */
-    private Optional<String> refusal(PrivvalRequest request) {
+    private Optional<Reason> refusal(PrivvalRequest request) {
         if (!(request instanceof PrivvalRequest.OfChain named)) {
             return Optional.of(
                     settings.rawBytes()
-                            ? "these raw bytes are not in the layout of Celestia's nodes"
-                            : "raw bytes are not signed on chain " + settings.chainId()
-                                    + "; if it is a Celestia chain, set raw_bytes = true in its [[chain]] table");
+                            ? ReasonCode.INVALID_REQUEST.because(
+                                    "these raw bytes are not in the layout of Celestia's nodes")
+                            : ReasonCode.RAW_BYTES_OFF.because(settings.chainId(), "this member"));
         }
         return fault(named)
                 .map(why -> request instanceof PrivvalRequest.PubKey
                         ? why
-                        : why + "; asked for " + DecisionLog.describe(request));
+                        : why.adding("; asked for " + DecisionLog.describe(request)));
     }
 
-    private Optional<String> fault(PrivvalRequest.OfChain request) {
+    private Optional<Reason> fault(PrivvalRequest.OfChain request) {
         if (!request.chainId().equals(settings.chainId())) {
-            return Optional.of("this link signs on chain " + settings.chainId() + ", not on "
-                    + PrintableText.quote(request.chainId()));
+            return Optional.of(
+                    ReasonCode.WRONG_CHAIN.because(settings.chainId(), PrintableText.quote(request.chainId())));
         }
         Optional<String> violation = RequestLimits.violation(request);
         if (violation.isPresent()) {
-            return violation;
+            return violation.map(ReasonCode.INVALID_REQUEST::because);
         }
         long height = 0;
         if (request instanceof PrivvalRequest.SignVote vote) {
@@ -308,8 +329,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             height = proposal.proposal().height();
         }
         return settings.maxHeight().isPresent() && height > settings.maxHeight().getAsLong()
-                ? Optional.of("height " + height + " is above max_height "
-                        + settings.maxHeight().getAsLong())
+                ? Optional.of(ReasonCode.ABOVE_MAX_HEIGHT.because(
+                        height, settings.maxHeight().getAsLong()))
                 : Optional.empty();
     }
 
@@ -322,7 +343,12 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 if (failure != null) {
                     LOG.error("[{}] signing failed unexpectedly", settings.id(), failure);
                 }
-                conclude(asked, key, failure == null ? signature : new Unanswered("signing failed: " + failure));
+                conclude(
+                        asked,
+                        key,
+                        failure == null
+                                ? signature
+                                : new Unanswered(ReasonCode.DEFECT.because(PlainCause.of(failure))));
                 took(Phase.WRITE, signedNanos);
             });
         });
@@ -335,10 +361,15 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
         if (outstanding != asked) {
             if (!(result instanceof Unanswered)) {
-                owner.answered(this, asked.request, Outcome.DROPPED, "the connection is gone", asked.age());
+                owner.answered(
+                        this,
+                        asked.request,
+                        Outcome.DROPPED,
+                        Optional.of(ReasonCode.NOT_AWAITED.because("the node")),
+                        asked.age());
             }
         } else if (result instanceof Signed signed) {
-            reply(asked, encode(asked.request, signed), Outcome.SIGNED, "");
+            reply(asked, encode(asked.request, signed), Outcome.SIGNED, Optional.empty());
         } else if (result instanceof Refused refused) {
             refuse(asked, refused.reason());
         } else {
@@ -361,7 +392,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 : ReplyCodec.vote(signed.signature(), signed.timestamp(), signed.extensionSignature());
     }
 
-    private void refuse(Outstanding asked, String description) {
+    private void refuse(Outstanding asked, Reason why) {
+        String description = why.sentence() + WHERE_TO_LOOK;
         byte[] body;
         if (asked.request instanceof PrivvalRequest.SignVote) {
             body = ReplyCodec.voteError(ERROR_CODE, description);
@@ -372,11 +404,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         } else {
             body = ReplyCodec.rawBytesError(ERROR_CODE, description);
         }
-        reply(asked, body, Outcome.REFUSED, description);
+        reply(asked, body, Outcome.REFUSED, Optional.of(why));
     }
 
-    private void reply(Outstanding asked, byte[] body, Outcome outcome, String detail) {
-        finish(asked, outcome, detail);
+    private void reply(Outstanding asked, byte[] body, Outcome outcome, Optional<Reason> why) {
+        finish(asked, outcome, why);
         // Without this listener, a failed write would go unnoticed, and the node would wait for its own 5 s deadline.
         context.writeAndFlush(body).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         answered = true;
@@ -386,9 +418,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         }
     }
 
-    private void finish(Outstanding asked, Outcome outcome, String detail) {
+    private void finish(Outstanding asked, Outcome outcome, Optional<Reason> why) {
         outstanding = null;
-        owner.answered(this, asked.request, outcome, detail, asked.age());
+        owner.answered(this, asked.request, outcome, why, asked.age());
     }
 
     /**
@@ -405,7 +437,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     /** Ends the connection after the outstanding answer, if any; new requests are not answered. */
-    void closeWhenIdle(CloseReason why, String because) {
+    void closeWhenIdle(CloseReason why, Reason because) {
         if (departure == null) {
             departure = new PendingClose(why, because);
         }
@@ -416,14 +448,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     /** As {@link #closeWhenIdle}, because the member ends. */
     void drain() {
-        closeWhenIdle(CloseReason.STOPPED, "this member is shutting down");
+        closeWhenIdle(CloseReason.STOPPED, ReasonCode.STOPPED.because());
     }
 
     /**
      * Ends the connection now, without an answer to an outstanding request. An answer that was just sent still gets the
      * time to arrive.
      */
-    void closeNow(CloseReason why, String because) {
+    void closeNow(CloseReason why, Reason because) {
         if (outstanding == null) {
             closeWhenIdle(why, because);
         } else {
@@ -447,13 +479,13 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     }
 
     /** Closes the connection by RST. If this is called several times, the first reason counts. */
-    void reset(CloseReason why, String because) {
+    void reset(CloseReason why, Reason because) {
         if (ending == CloseReason.PEER_CLOSED) {
             ending = why;
             reason = because;
         }
         if (outstanding != null) {
-            finish(outstanding, Outcome.SILENT, because);
+            finish(outstanding, Outcome.SILENT, Optional.of(because));
         }
         context.close();
     }
@@ -461,7 +493,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         if (outstanding != null) {
-            finish(outstanding, Outcome.SILENT, reason);
+            finish(outstanding, Outcome.SILENT, Optional.of(reason));
         }
         owner.ended(this, ending, reason);
         ctx.fireChannelInactive();
@@ -472,15 +504,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         if (cause instanceof ReadTimeoutException) {
             reset(
                     CloseReason.READ_TIMEOUT,
-                    "no data from the validator node for "
-                            + member.timings().read().toSeconds() + " s");
+                    ReasonCode.NODE_SILENT.because(member.timings().read().toSeconds()));
         } else if (cause instanceof ViolationException violation) {
-            reset(violation.ending, violation.getMessage());
+            reset(violation.ending, violation.reason);
         } else if (cause instanceof IOException) {
-            reset(CloseReason.CONNECTION_LOST, "connection lost: " + cause.getMessage());
+            reset(CloseReason.CONNECTION_LOST, ReasonCode.CONNECTION_LOST.because(PlainCause.of(cause)));
         } else {
             LOG.error("[{}] unexpected failure on the link", settings.id(), cause);
-            reset(CloseReason.DEFECT, "unexpected failure: " + cause);
+            reset(CloseReason.DEFECT, ReasonCode.DEFECT.because(PlainCause.of(cause)));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.raftkms.signer.member.signing;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,13 +50,13 @@ public interface SignatureService {
          * @param byLedger false if it follows from the configuration or the key of one member, so that another member
          *     may answer differently
          */
-        record Refused(String reason, boolean byLedger) implements SignatureResult {
+        record Refused(Reason reason, boolean byLedger) implements SignatureResult {
             /** A refusal by the ledger. */
-            public Refused(String reason) {
+            public Refused(Reason reason) {
                 this(reason, true);
             }
 
-            public static Refused byMember(String reason) {
+            public static Refused byMember(Reason reason) {
                 return new Refused(reason, false);
             }
         }
@@ -64,6 +65,6 @@ public interface SignatureService {
          * There is no outcome, or none that may be reported. The leader is asked again with the same bytes, until the
          * hold ends; then the link is closed by RST, and the node retries with another member.
          */
-        record Unanswered(String reason) implements SignatureResult {}
+        record Unanswered(Reason reason) implements SignatureResult {}
     }
 }

@@ -18,6 +18,7 @@ import io.raftkms.signer.command.simulator.SharedKeyLoad;
 import io.raftkms.signer.command.simulator.SimulatedValidator;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.message.ExitCode;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LinkFixture;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.io.PrintWriter;
@@ -107,8 +108,8 @@ class BenchRunTest {
     @Test
     void progressSaysThatRequestsAreRefused() throws Exception {
         try (LinkFixture fixture = new LinkFixture()) {
-            fixture.signatures.answerBy(
-                    result -> CompletableFuture.completedFuture(new SignatureResult.Refused("regression")));
+            fixture.signatures.answerBy(result -> CompletableFuture.completedFuture(
+                    new SignatureResult.Refused(ReasonCode.HEIGHT_REGRESSION.because())));
             FirstSignature first = new FirstSignature(Observer.none());
             Load load = new OneNodeLoad(signedFor(fixture, first), first, ASKED, Clock.systemUTC());
 
@@ -158,7 +159,7 @@ class BenchRunTest {
 
             assertThat(run.run(height -> {})).isEqualTo(ExitCode.REFUSED.code());
 
-            assertThat(out.toString()).contains("0 of 40 signed, refused 40", "set raw_bytes = true");
+            assertThat(out.toString()).contains("0 of 40 signed, refused 40", "lacks raw_bytes = true");
         }
     }
 

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -145,7 +146,7 @@ class PageRoutesTest {
                 new LinkId("chain-1", "node"),
                 new PrivvalRequest.SignProposal("chain-1", proposal),
                 Outcome.SIGNED,
-                "",
+                Optional.empty(),
                 Duration.ofMillis(3));
 
         LiveReport report;

@@ -22,6 +22,7 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.config.ProcessSettings.AuditSettings;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.audit.AuditLog.AuditOwner;
 import io.raftkms.signer.member.audit.AuditVerification.AuditReader;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
@@ -145,18 +146,21 @@ class AuditLinesTest {
     void unsignedRequestIsRecordedWithItsReason() throws Exception {
         PrivvalRequest request = request(Step.PREVOTE, 5, 'A');
 
-        log.answered(LINK, request, Outcome.REFUSED, "conflict", TOOK);
-        log.answered(LINK, request, Outcome.SILENT, "no leader", TOOK);
-        log.answered(LINK, request, Outcome.DROPPED, "", TOOK);
-        log.answered(LINK, request, Outcome.SIGNED, "", TOOK);
-        log.answered(LINK, new PrivvalRequest.PubKey("chain-1"), Outcome.PUBLIC_KEY, "", TOOK);
-        log.answered(LINK, new PrivvalRequest.Ping(), Outcome.PONG, "", TOOK);
+        log.answered(LINK, request, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), TOOK);
+        log.answered(LINK, request, Outcome.SILENT, Optional.of(ReasonCode.NO_LEADER.because("is heard")), TOOK);
+        log.answered(LINK, request, Outcome.DROPPED, Optional.empty(), TOOK);
+        log.answered(LINK, request, Outcome.SIGNED, Optional.empty(), TOOK);
+        log.answered(LINK, new PrivvalRequest.PubKey("chain-1"), Outcome.PUBLIC_KEY, Optional.empty(), TOOK);
+        log.answered(LINK, new PrivvalRequest.Ping(), Outcome.PONG, Optional.empty(), TOOK);
 
         List<JsonNode> lines = lines("answer");
         assertThat(lines)
                 .extracting(line -> line.path("outcome").asText() + ": "
                         + line.path("detail").asText())
-                .containsExactly("refused: conflict", "silent: no leader", "dropped: ");
+                .containsExactly(
+                        "refused: " + ReasonCode.CONFLICT.because().sentence(),
+                        "silent: no leader is heard",
+                        "dropped: ");
         assertThat(lines)
                 .allMatch(line -> line.path("chain").asText().equals("chain-1")
                         && line.path("validator").asText().equals(NODE)
@@ -170,15 +174,17 @@ class AuditLinesTest {
                 new PrivvalRequest.SignRawBytes("chain-1", ByteString.copyFromUtf8("abc"), "compactBlock");
 
         log.decidedRawBytes(KEY, NODE, asked, Optional.empty());
-        log.decidedRawBytes(KEY, NODE, asked, Optional.of("sealed"));
+        log.decidedRawBytes(KEY, NODE, asked, Optional.of(ReasonCode.SEALED.because("chain-1")));
         log.signed(LINK, KEY, asked, new Signed(SIGNATURE, Instant.EPOCH, Optional.empty()), TOOK);
-        log.answered(LINK, asked, Outcome.REFUSED, "sealed", TOOK);
+        log.answered(LINK, asked, Outcome.REFUSED, Optional.of(ReasonCode.SEALED.because("chain-1")), TOOK);
 
         List<JsonNode> local = lines("local");
         assertThat(local)
                 .extracting(line -> line.path("decision").asText() + ":"
                         + line.path("reason").asText())
-                .containsExactly("sign:", "refuse:sealed");
+                .containsExactly(
+                        "sign:",
+                        "refuse:" + ReasonCode.SEALED.because("chain-1").sentence());
         assertThat(lines("release")).singleElement().satisfies(line -> {
             assertThat(line.path("signature").asText()).isEqualTo("5152");
             assertThat(line.has("signed_time")).isFalse();

@@ -9,6 +9,7 @@ import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +46,6 @@ class RecentAnswersTest {
     }
 
     private void answered(PrivvalRequest request, Outcome outcome) {
-        recent.answered(LINK, request, outcome, "", Duration.ofMillis(3));
+        recent.answered(LINK, request, outcome, Optional.empty(), Duration.ofMillis(3));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.metrics.SignerMetrics.PhaseTotals;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
@@ -12,6 +13,7 @@ import io.raftkms.signer.member.signing.Requests;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -23,9 +25,9 @@ class SignerMetricsTest {
 
     @Test
     void countsAnswersByChainNodeKindAndOutcome() {
-        metrics.answered(LINK, VOTE, Outcome.REFUSED, "conflict", Duration.ofMillis(1));
-        metrics.answered(LINK, VOTE, Outcome.REFUSED, "conflict", Duration.ofMillis(1));
-        metrics.answered(LINK, new PrivvalRequest.Ping(), Outcome.PONG, "", Duration.ZERO);
+        metrics.answered(LINK, VOTE, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), Duration.ofMillis(1));
+        metrics.answered(LINK, VOTE, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), Duration.ofMillis(1));
+        metrics.answered(LINK, new PrivvalRequest.Ping(), Outcome.PONG, Optional.empty(), Duration.ZERO);
 
         assertThat(lines())
                 .containsSequence(
@@ -38,8 +40,13 @@ class SignerMetricsTest {
 
     @Test
     void countsAndTimesSignaturesOverRawBytes() {
-        metrics.answered(LINK, Requests.compactBlock(), Outcome.SIGNED, "", Duration.ofMillis(2));
-        metrics.answered(LINK, Requests.compactBlock(), Outcome.REFUSED, "sealed", Duration.ofMillis(1));
+        metrics.answered(LINK, Requests.compactBlock(), Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
+        metrics.answered(
+                LINK,
+                Requests.compactBlock(),
+                Outcome.REFUSED,
+                Optional.of(ReasonCode.SEALED.because("chain-1")),
+                Duration.ofMillis(1));
 
         assertThat(lines())
                 .contains(
@@ -52,17 +59,22 @@ class SignerMetricsTest {
 
     @Test
     void countsRequestsForAnotherChainFromZero() {
-        metrics.answered(LINK, VOTE, Outcome.REFUSED, "conflict", Duration.ofMillis(1));
+        metrics.answered(LINK, VOTE, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), Duration.ofMillis(1));
         assertThat(lines()).contains("raftkms_wrong_chain_total 0");
 
-        metrics.answered(LINK, new PrivvalRequest.PubKey("other"), Outcome.REFUSED, "other chain", Duration.ZERO);
+        metrics.answered(
+                LINK,
+                new PrivvalRequest.PubKey("other"),
+                Outcome.REFUSED,
+                Optional.of(ReasonCode.WRONG_CHAIN.because("chain", "other")),
+                Duration.ZERO);
         assertThat(lines()).contains("raftkms_wrong_chain_total 1");
     }
 
     @Test
     void timesSignaturesInSeconds() {
-        metrics.answered(LINK, VOTE, Outcome.SIGNED, "", Duration.ofMillis(2));
-        metrics.answered(LINK, VOTE, Outcome.SIGNED, "", Duration.ofMillis(4));
+        metrics.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
+        metrics.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(4));
 
         assertThat(lines())
                 .contains(
@@ -91,8 +103,9 @@ class SignerMetricsTest {
 
     @Test
     void everyFamilyHasOneTypeLineBeforeItsSeries() {
-        metrics.answered(LINK, VOTE, Outcome.SIGNED, "", Duration.ofMillis(2));
-        metrics.answered(LINK, Requests.request(Requests.proposal(5)), Outcome.SIGNED, "", Duration.ofMillis(2));
+        metrics.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
+        metrics.answered(
+                LINK, Requests.request(Requests.proposal(5)), Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
         metrics.gauge(MetricFamily.TERM.series(), () -> 3);
 
         assertThat(lines().stream().filter(line -> line.startsWith("# TYPE")))
@@ -114,7 +127,7 @@ class SignerMetricsTest {
 
     @Test
     void putsLatenciesIntoBuckets() {
-        metrics.answered(LINK, VOTE, Outcome.SIGNED, "", Duration.ofMillis(4));
+        metrics.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(4));
         metrics.took(Phase.REPLICATE, 1_500_000);
 
         assertThat(lines())
@@ -158,7 +171,7 @@ class SignerMetricsTest {
 
     @Test
     void everyFamilyHasAHelpText() {
-        metrics.answered(LINK, VOTE, Outcome.SIGNED, "", Duration.ofMillis(2));
+        metrics.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
         metrics.took(Phase.SIGN, 1);
         metrics.gauge(MetricFamily.TERM.series(), () -> 3);
         metrics.gauges(MetricFamily.MEMBER_HEARD, readings -> readings.add(0.1, "b"));

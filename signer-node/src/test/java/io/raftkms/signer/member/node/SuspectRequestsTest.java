@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.OlderReasons;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.Requests;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +49,6 @@ class SuspectRequestsTest {
     }
 
     private void refuse(PrivvalRequest request, String detail) {
-        requests.answered(LINK, request, Outcome.REFUSED, detail, Duration.ZERO);
+        requests.answered(LINK, request, Outcome.REFUSED, Optional.of(OlderReasons.read(detail)), Duration.ZERO);
     }
 }

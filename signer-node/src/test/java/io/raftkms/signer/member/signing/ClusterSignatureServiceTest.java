@@ -11,6 +11,9 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
+import io.raftkms.signer.common.message.PositionText;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Duration;
@@ -126,7 +129,7 @@ class ClusterSignatureServiceTest {
         member.cluster
                 .lastCall()
                 .reply()
-                .complete(ForwardCodec.encode(new SignatureResult.Refused("conflicting data")));
+                .complete(ForwardCodec.encode(new SignatureResult.Refused(ReasonCode.CONFLICT.because())));
 
         assertThat(ended).isInstanceOf(SignatureResult.Signed.class);
         assertThat(result.join()).isSameAs(ended);
@@ -206,7 +209,10 @@ class ClusterSignatureServiceTest {
         member.cluster.commit(member.cluster.lastSubmitted());
 
         assertThat(second.join())
-                .isEqualTo(new SignatureResult.Refused("height regression: asked 4/0/prevote, last 5/0/prevote"));
+                .isEqualTo(new SignatureResult.Refused(new Reason(
+                        ReasonCode.HEIGHT_REGRESSION,
+                        "height regression: asked 4/0/prevote, last 5/0/prevote",
+                        PositionText.read("5/0/prevote"))));
     }
 
     @Test
@@ -247,7 +253,8 @@ class ClusterSignatureServiceTest {
         member.cluster.heardLeader(SigningMember.LEADERLESS);
         member.pass(TICK);
 
-        assertThat(result.join()).isEqualTo(new SignatureResult.Unanswered("no leader heard for 1500 ms"));
+        assertThat(result.join())
+                .isEqualTo(new SignatureResult.Unanswered(ReasonCode.NO_LEADER.because("heard for 1500 ms")));
     }
 
     @Test
@@ -284,7 +291,10 @@ class ClusterSignatureServiceTest {
                 trouble("reply is empty", member -> reply(member, new byte[0])),
                 trouble(
                         "leader cannot now",
-                        member -> reply(member, ForwardCodec.encode(new SignatureResult.Unanswered("not the leader")))),
+                        member -> reply(
+                                member,
+                                ForwardCodec.encode(new SignatureResult.Unanswered(
+                                        ReasonCode.NOT_COMMITTED.because("not the leader"))))),
                 trouble("no outcome", member -> {
                     member.cluster.lead(2);
                     member.cluster.lastSubmitted().lose("closing");

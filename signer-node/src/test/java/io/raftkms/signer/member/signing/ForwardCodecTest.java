@@ -14,6 +14,9 @@ import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.common.message.PositionText;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
@@ -63,8 +66,11 @@ class ForwardCodecTest {
                 new SignatureResult.Signed(signature, Requests.TIME, Optional.empty()),
                 new SignatureResult.Signed(signature, Instant.parse("0001-01-01T00:00:00Z"), Optional.of(signature)),
                 new SignatureResult.Signed(signature, Requests.TIME, Optional.of(ByteString.EMPTY)),
-                new SignatureResult.Refused("height regression: asked 1/0/prevote, last 2/0/prevote"),
-                new SignatureResult.Unanswered("not the leader"));
+                new SignatureResult.Refused(new Reason(
+                        ReasonCode.HEIGHT_REGRESSION,
+                        "height regression: asked 1/0/prevote, last 2/0/prevote",
+                        PositionText.read("2/0/prevote"))),
+                new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("not the leader")));
     }
 
     @ParameterizedTest

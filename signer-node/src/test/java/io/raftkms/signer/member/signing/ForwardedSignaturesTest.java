@@ -12,6 +12,7 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Instant;
 import java.util.Optional;
@@ -39,8 +40,9 @@ class ForwardedSignaturesTest {
 
     @Test
     void refusalsAndNotNowPassAsTheyAre() {
-        assertPasses(request(PREVOTE), new SignatureResult.Refused("height regression"));
-        assertPasses(request(PREVOTE), new SignatureResult.Unanswered("not the leader"));
+        assertPasses(request(PREVOTE), new SignatureResult.Refused(ReasonCode.HEIGHT_REGRESSION.because()));
+        assertPasses(
+                request(PREVOTE), new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("not the leader")));
     }
 
     @Test

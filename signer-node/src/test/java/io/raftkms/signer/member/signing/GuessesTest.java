@@ -219,7 +219,7 @@ class GuessesTest {
         CompletableFuture<SignatureResult> nil = member.answer(request(NIL));
         member.cluster.submitted.stream().skip(before).toList().forEach(member.cluster::commit);
 
-        assertThat(((SignatureResult.Refused) nil.join()).reason()).startsWith("conflicting data");
+        assertThat(((SignatureResult.Refused) nil.join()).reason().sentence()).startsWith("conflicting data");
         assertThat(member.cluster.submitted).noneMatch(one -> one.command() instanceof Command.Return);
     }
 

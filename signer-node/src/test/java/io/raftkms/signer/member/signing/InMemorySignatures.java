@@ -8,6 +8,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Instant;
 import java.util.Map;
@@ -49,7 +50,8 @@ public final class InMemorySignatures implements SignatureService {
 
     /** From now on, requests get no answer. */
     public void fallSilent(String reason) {
-        way = result -> CompletableFuture.completedFuture(new SignatureResult.Unanswered(reason));
+        way = result -> CompletableFuture.completedFuture(
+                new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because(reason)));
     }
 
     /** From now on, the rule answers every request again. */
@@ -96,7 +98,8 @@ public final class InMemorySignatures implements SignatureService {
         PrivvalRequest.SignVote asked = (PrivvalRequest.SignVote) request;
         Vote vote = asked.vote();
         if (vote.extension().size() > longestExtension) {
-            return new SignatureResult.Refused("the key is in a drawer, which signs at most " + longestExtension);
+            return new SignatureResult.Refused(ReasonCode.KEY_CANNOT_SIGN.because(
+                    "the key is in a drawer, which signs at most " + longestExtension));
         }
         Step step = vote.messageType() == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
         HeightRoundStep at = new HeightRoundStep(vote.height(), vote.round(), step);
@@ -120,10 +123,11 @@ public final class InMemorySignatures implements SignatureService {
         }
         ByteString known = reserved.get(at);
         if (known == null && !reserved.isEmpty() && at.compareTo(times.lastKey()) < 0) {
-            return new SignatureResult.Refused("regression: asked " + at + ", last " + times.lastKey());
+            return new SignatureResult.Refused(
+                    ReasonCode.HEIGHT_REGRESSION.because().adding(": asked " + at + ", last " + times.lastKey()));
         }
         if (known != null && !known.equals(timed)) {
-            return new SignatureResult.Refused("conflict at " + at);
+            return new SignatureResult.Refused(ReasonCode.CONFLICT.because().adding(": asked " + at));
         }
         reserved.putIfAbsent(at, asked);
         times.putIfAbsent(at, time);

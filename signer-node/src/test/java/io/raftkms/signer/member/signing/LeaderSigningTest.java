@@ -24,6 +24,8 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.VerifiedKey;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
@@ -81,7 +83,8 @@ class LeaderSigningTest {
 
         member.cluster.lastSubmitted().lose("stepped down");
 
-        assertThat(reply.join()).isEqualTo(new SignatureResult.Unanswered("stepped down"));
+        assertThat(reply.join())
+                .isEqualTo(new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("stepped down")));
         assertThat(member.key.asked).isEmpty();
     }
 
@@ -148,7 +151,8 @@ class LeaderSigningTest {
                 CompletableFuture<SignatureResult> reply = member.answer(request(asked));
                 assertThat(reply).isNotDone();
                 member.cluster.lastSubmitted().lose("does not lead");
-                assertThat(reply.join()).isEqualTo(new SignatureResult.Unanswered("does not lead"));
+                assertThat(reply.join())
+                        .isEqualTo(new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("does not lead")));
             }
         }
         assertThat(member.key.asked).isEmpty();
@@ -162,9 +166,10 @@ class LeaderSigningTest {
         member.cluster.commit(member.cluster.lastSubmitted());
 
         assertThat(reply.join())
-                .isEqualTo(
-                        new SignatureResult.Refused("height is too far above the last one: asked 5000/0/prevote, last"
-                                + " height 0; if the chain really is there, run: raftkms state raise"));
+                .isEqualTo(new SignatureResult.Refused(new Reason(
+                        ReasonCode.BEYOND_JUMP_LIMIT,
+                        "height is too far above the last one: asked 5000/0/prevote, last height 0",
+                        Optional.of(HeightRoundStep.endOf(0)))));
     }
 
     @Test
@@ -200,7 +205,7 @@ class LeaderSigningTest {
         assertThat(((SignatureResult.Signed) reply).extensionSignature()).isEmpty();
         assertThat(member.key.asked).containsExactly(bytes(precommit(5, ByteString.EMPTY)));
         assertThat(release.whyUnsignable(member.signing(request(precommit(5, EXTENSION)))))
-                .contains("the key is in a Ledger, which signs no vote extensions");
+                .contains(ReasonCode.KEY_CANNOT_SIGN.because("the key is in a Ledger, which signs no vote extensions"));
     }
 
     @Test
@@ -261,7 +266,7 @@ class LeaderSigningTest {
 
         assertThat(reply).isInstanceOf(SignatureResult.Unanswered.class);
         assertThat(member.health.report().badSignatures()).isEqualTo(1);
-        assertThat(((SignatureResult.Unanswered) reply).reason()).contains("did not verify");
+        assertThat(((SignatureResult.Unanswered) reply).reason().sentence()).contains("did not verify");
     }
 
     @Test
@@ -285,7 +290,7 @@ class LeaderSigningTest {
                 SigningMember.HOLD.minus(Release.SHORTEST).plusNanos(1).toNanos());
         member.cluster.commit(member.cluster.lastSubmitted());
 
-        assertThat(reply.join()).isEqualTo(new SignatureResult.Unanswered("no time was left to sign"));
+        assertThat(reply.join()).isEqualTo(new SignatureResult.Unanswered(ReasonCode.TOO_LATE.because()));
         assertThat(member.health.report().condition()).isEqualTo(VerifiedKey.Condition.UNTESTED);
     }
 

@@ -11,6 +11,7 @@ import io.raftkms.signer.command.simulator.Observation.Observer;
 import io.raftkms.signer.command.simulator.SimulatedValidator;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.signing.Dialer.Transport;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
@@ -75,12 +76,13 @@ public final class LinkFixture implements AutoCloseable {
         }
 
         @Override
-        public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+        public void answered(
+                LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
             outcomes.add(outcome);
         }
 
         @Override
-        public void ended(LinkId link, CloseReason ending, String reason) {
+        public void ended(LinkId link, CloseReason ending, Reason reason) {
             endings.add(ending);
         }
     }

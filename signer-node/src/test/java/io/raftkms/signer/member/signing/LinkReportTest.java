@@ -56,13 +56,15 @@ class LinkReportTest {
     @Test
     void complainsOnceUntilSomethingChanges() {
         for (int i = 0; i < 3; i++) {
-            report.dialFailed(new ConnectException("Connection refused"));
+            report.dialFailed(LinkReport.describe(new ConnectException("Connection refused")));
         }
         for (int i = 0; i < 3; i++) {
-            report.dialFailed(new CompletionException(new UnknownHostException("validator.example.com")));
+            report.dialFailed(
+                    LinkReport.describe(new CompletionException(new UnknownHostException("validator.example.com"))));
         }
         report.progressed(LinkState.ADMITTED, Optional.empty());
-        report.dialFailed(new CompletionException(new UnknownHostException("validator.example.com")));
+        report.dialFailed(
+                LinkReport.describe(new CompletionException(new UnknownHostException("validator.example.com"))));
         assertThat(warnings())
                 .hasSize(3)
                 .allMatch(line -> line.startsWith("[test-chain@validator] cannot connect to unix:///nowhere: "));

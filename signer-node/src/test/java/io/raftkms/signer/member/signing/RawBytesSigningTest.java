@@ -18,6 +18,8 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
 import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
@@ -64,15 +66,15 @@ class RawBytesSigningTest {
 
     static Stream<Arguments> stops() {
         return Stream.of(
-                Arguments.of(new Command.Seal(KEY), "sealed"),
-                Arguments.of(pause(OptionalLong.empty()), "paused"),
-                Arguments.of(pause(OptionalLong.of(1_000)), "paused"));
+                Arguments.of(new Command.Seal(KEY), ReasonCode.SEALED),
+                Arguments.of(pause(OptionalLong.empty()), ReasonCode.PAUSED),
+                Arguments.of(pause(OptionalLong.of(1_000)), ReasonCode.PAUSED));
     }
 
     /** The leader did not know of the command yet when the request came. */
     @ParameterizedTest
     @MethodSource("stops")
-    void keyThatWasStoppedBeforeTheLedgerWasCurrentSignsNothing(Command stop, String reason) {
+    void keyThatWasStoppedBeforeTheLedgerWasCurrentSignsNothing(Command stop, ReasonCode reason) {
         member.cluster.lead(1);
         CompletableFuture<SignatureResult> result = member.ask(compactBlock());
         member.cluster.commit(stop);
@@ -99,7 +101,7 @@ class RawBytesSigningTest {
         assertThat(reply)
                 .isInstanceOfSatisfying(
                         SignatureResult.Refused.class,
-                        refused -> assertThat(refused.reason()).contains("not enrolled"));
+                        refused -> assertThat(refused.reason().code()).isEqualTo(ReasonCode.NOT_ENROLLED));
         assertThat(member.key.asked).isEmpty();
     }
 
@@ -121,7 +123,7 @@ class RawBytesSigningTest {
         member.rawBytes.clear();
         member.cluster.lead(1);
 
-        assertRefused(member.ask(compactBlock()), "raw_bytes = true");
+        assertRefused(member.ask(compactBlock()), ReasonCode.RAW_BYTES_OFF);
         assertThat(member.cluster.submitted).isEmpty();
     }
 
@@ -152,9 +154,9 @@ class RawBytesSigningTest {
                 .join();
 
         assertThat(reply)
-                .isEqualTo(SignatureResult.Refused.byMember(
+                .isEqualTo(SignatureResult.Refused.byMember(ReasonCode.KEY_CANNOT_SIGN.because(
                         "the request compactBlock has " + signBytes().size()
-                                + " bytes to sign, and the key is in a YubiHSM 2, which signs at most 50"));
+                                + " bytes to sign, and the key is in a YubiHSM 2, which signs at most 50")));
         assertThat(member.key.asked).isEmpty();
     }
 
@@ -216,12 +218,12 @@ class RawBytesSigningTest {
 
         assertThat(RequestCodec.decode(sent.getPrivvalMessage().toByteArray()))
                 .isInstanceOf(PrivvalRequest.RawBytes.class);
-        assertRefused(result, "older release");
+        assertRefused(result, ReasonCode.LEADER_TOO_OLD);
     }
 
     @Test
     void everyDecisionOfTheLeaderIsWitnessed() {
-        List<Optional<String>> decisions = new ArrayList<>();
+        List<Optional<Reason>> decisions = new ArrayList<>();
         DecisionListener observer = new DecisionListener() {
             @Override
             public void answered(
@@ -229,7 +231,7 @@ class RawBytesSigningTest {
 
             @Override
             public void decidedRawBytes(
-                    KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<String> refusal) {
+                    KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {
                 decisions.add(refusal);
             }
         };
@@ -281,12 +283,12 @@ class RawBytesSigningTest {
                                 .isTrue());
     }
 
-    private void assertRefused(CompletableFuture<SignatureResult> result, String reason) {
+    private void assertRefused(CompletableFuture<SignatureResult> result, ReasonCode reason) {
         assertThat(result).isCompleted();
         assertThat(result.join())
                 .isInstanceOfSatisfying(
                         SignatureResult.Refused.class,
-                        refused -> assertThat(refused.reason()).contains(reason));
+                        refused -> assertThat(refused.reason().code()).isEqualTo(reason));
         assertThat(member.key.asked).isEmpty();
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.ManualScheduler;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
@@ -43,8 +44,8 @@ class RelaySignatureServiceTest {
     private final ManualScheduler timer = new ManualScheduler();
     private final AtomicLong now = new AtomicLong();
     private final AtomicInteger askedAnother = new AtomicInteger();
-    private final RelaySignatureService service =
-            new RelaySignatureService(new ThreeMembers(), timer, now::get, askedAnother::incrementAndGet);
+    private final RelaySignatureService service = new RelaySignatureService(
+            new ThreeMembers(), timer, now::get, askedAnother::incrementAndGet, () -> "val-1:26679");
 
     @Test
     void asksOnlyTheLeaderAndTellsItTheConnection() throws Exception {
@@ -87,7 +88,8 @@ class RelaySignatureServiceTest {
     @Test
     void asksAMemberWithoutALeaderAgainAfterAPause() {
         CompletableFuture<SignatureResult> result = ask();
-        List.of(leader, second, third).forEach(member -> member.answer(new Unanswered("no leader")));
+        List.of(leader, second, third)
+                .forEach(member -> member.answer(new Unanswered(ReasonCode.NO_LEADER.because("is heard"))));
         assertThat(leader.calls).hasSize(1);
         now.addAndGet(Duration.ofSeconds(1).toNanos());
         timer.tick();
@@ -99,9 +101,9 @@ class RelaySignatureServiceTest {
     @Test
     void refusalByTheLedgerIsFinal() {
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(new Refused("conflict"));
+        leader.answer(new Refused(ReasonCode.CONFLICT.because()));
 
-        assertThat(result).isCompletedWithValue(new Refused("conflict"));
+        assertThat(result).isCompletedWithValue(new Refused(ReasonCode.CONFLICT.because()));
         assertThat(second.calls).isEmpty();
     }
 
@@ -109,7 +111,7 @@ class RelaySignatureServiceTest {
     void signatureOnItsWayBeatsARefusal() {
         CompletableFuture<SignatureResult> result = ask();
         timer.tick();
-        second.answer(new Refused("paused"));
+        second.answer(new Refused(ReasonCode.PAUSED.because("chain-1")));
         leader.answer(signed(5));
 
         assertThat(result).isCompletedWithValue(signed(5));
@@ -119,18 +121,18 @@ class RelaySignatureServiceTest {
     void refusalDoesNotWaitLongForASilentMember() {
         CompletableFuture<SignatureResult> result = ask();
         timer.tick();
-        second.answer(new Refused("paused"));
+        second.answer(new Refused(ReasonCode.PAUSED.because("chain-1")));
         timer.tick();
 
-        assertThat(result).isCompletedWithValue(new Refused("paused"));
+        assertThat(result).isCompletedWithValue(new Refused(ReasonCode.PAUSED.because("chain-1")));
         assertThat(third.calls).isEmpty();
     }
 
     @Test
     void refusalsByAMajorityOfMembersAreNotFinalWhileAnotherAnswers() {
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember("no such key"));
-        second.answer(Refused.byMember("no such key"));
+        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
+        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
         third.answer(signed(5));
 
         assertThat(result).isCompletedWithValue(signed(5));
@@ -141,21 +143,24 @@ class RelaySignatureServiceTest {
         second.answers = false;
         third.answers = false;
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember("no such key"));
+        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
         now.addAndGet(HoldLimits.HOLD.toNanos());
         timer.tick();
 
-        assertThat(result).isCompletedWithValue(new Unanswered("held for 4000 ms: no such key"));
+        assertThat(result)
+                .isCompletedWithValue(new Unanswered(
+                        ReasonCode.KEY_NOT_CONFIGURED.because("chain-1").heldFor(HoldLimits.HOLD)));
     }
 
     @Test
     void refusalByAllMembersThatAnswerReachesTheNode() {
         third.answers = false;
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember("no raw bytes"));
-        second.answer(Refused.byMember("no such key"));
+        leader.answer(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));
+        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
 
-        assertThat(result).isCompletedWithValue(Refused.byMember("no raw bytes"));
+        assertThat(result)
+                .isCompletedWithValue(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));
     }
 
     @Test

@@ -6,12 +6,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
+import io.raftkms.signer.member.signing.LinkSettings.RelayCopy;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
@@ -32,6 +36,7 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
 
     private final CompletableFuture<SignatureResult> decision = new CompletableFuture<>();
     private final List<String> told = new ArrayList<>();
+    private final List<LinkId> links = new ArrayList<>();
     private final RelayedRequests requests = new RelayedRequests(
             this,
             name -> Optional.of("relay stolen is revoked").filter(text -> name.equals("stolen")),
@@ -57,12 +62,22 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
     }
 
     @Test
+    void saysWhichCopyOfTheRelayAsked() {
+        ask("node", CHAIN, KEY);
+        decision.complete(SIGNED);
+
+        assertThat(links)
+                .containsExactly(new LinkId(
+                        CHAIN, "relay:node", Optional.of(new RelayCopy("10.0.0.5", "val-1:26679", "any text"))));
+    }
+
+    @Test
     void refusesWithoutAskingTheCluster() throws Exception {
-        assertRefused(ask("stolen", CHAIN, KEY), "relay stolen is revoked");
-        assertRefused(ask("node", "other-chain", KEY), "the certificate of relay node does not name chain " + CHAIN);
+        assertRefused(ask("stolen", CHAIN, KEY), ReasonCode.RELAY_REVOKED.because("relay stolen is revoked"));
+        assertRefused(ask("node", "other-chain", KEY), ReasonCode.RELAY_LACKS_CHAIN.because("node", CHAIN));
         assertRefused(
                 ask("node", CHAIN, ConsensusPublicKey.ofHex("22".repeat(32))),
-                "the members that answer do not have this key on chain " + CHAIN);
+                ReasonCode.KEY_NOT_CONFIGURED.because(CHAIN));
         byte[] garbage = requests.sign(relay("node", CHAIN), new byte[] {1, 2}, HoldLimits.HOLD)
                 .get();
 
@@ -70,17 +85,18 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
         assertThat(told).isEmpty();
     }
 
-    private static void assertRefused(CompletableFuture<byte[]> reply, String reason) throws Exception {
+    private static void assertRefused(CompletableFuture<byte[]> reply, Reason reason) throws Exception {
         assertThat(ForwardCodec.decodeResult(reply.get())).isEqualTo(Refused.byMember(reason));
     }
 
     private CompletableFuture<byte[]> ask(String name, String allowed, ConsensusPublicKey key) {
         LeaderRequest request = LeaderRequest.of(key, "any text", 7, Requests.request(Requests.prevote(5)));
-        return requests.sign(relay(name, allowed), ForwardCodec.encode(request), HoldLimits.HOLD.minusSeconds(1));
+        return requests.sign(
+                relay(name, allowed), ForwardCodec.encode(request, "val-1:26679"), HoldLimits.HOLD.minusSeconds(1));
     }
 
-    private static RelayIdentity relay(String name, String chain) {
-        return new RelayIdentity(name, List.of(chain), Instant.MAX);
+    private static RelayCaller relay(String name, String chain) {
+        return new RelayCaller(new RelayIdentity(name, List.of(chain), Instant.MAX), "10.0.0.5");
     }
 
     @Override
@@ -99,10 +115,11 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
     @Override
     public void signed(LinkId link, KeyId key, PrivvalRequest request, Signed signature, Duration took) {
         told.add("released");
+        links.add(link);
     }
 
     @Override
-    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+    public void answered(LinkId link, PrivvalRequest request, Outcome outcome, Optional<Reason> why, Duration took) {
         told.add(outcome + " after " + took.toMillis() + " ms");
     }
 }

@@ -18,6 +18,8 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
@@ -204,7 +206,7 @@ class RequestHandlerTest {
     void leavingDropsTheOutstandingRequestButNotTheLastAnswer() {
         channel.freezeTime();
         channel.writeInbound(new PrivvalRequest.Ping());
-        handler.closeNow(CloseReason.STEPPED_DOWN, "leads no more");
+        handler.closeNow(CloseReason.STEPPED_DOWN, ReasonCode.STEPPED_DOWN.because());
         assertThat(channel.isOpen()).isTrue();
 
         channel.advanceTimeBy(1, TimeUnit.SECONDS);
@@ -214,7 +216,7 @@ class RequestHandlerTest {
         connect();
         holdAnswers();
         channel.writeInbound(Requests.request(Requests.prevote(1)));
-        handler.closeNow(CloseReason.STEPPED_DOWN, "leads no more");
+        handler.closeNow(CloseReason.STEPPED_DOWN, ReasonCode.STEPPED_DOWN.because());
         assertThat(channel.isOpen()).isFalse();
     }
 
@@ -224,7 +226,7 @@ class RequestHandlerTest {
         channel.writeInbound(new PrivvalRequest.Ping());
         channel.advanceTimeBy(1, TimeUnit.SECONDS);
 
-        handler.closeNow(CloseReason.LACK_OF_LEADER, "the cluster has no leader");
+        handler.closeNow(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard"));
 
         assertThat(channel.isOpen()).isFalse();
     }
@@ -325,9 +327,9 @@ class RequestHandlerTest {
 
     @Test
     void passesRefusalsOfTheClusterOn() throws Exception {
-        decide(new SignatureResult.Refused("conflict at 7/0/prevote"));
+        decide(new SignatureResult.Refused(ReasonCode.CONFLICT.because()));
         assertThat(refusal(Requests.request(Requests.prevote(7)), PrivvalReply.Answered.VOTE))
-                .isEqualTo("conflict at 7/0/prevote");
+                .isEqualTo(ReasonCode.CONFLICT.because().sentence() + "; raftkms cluster status says what to do");
     }
 
     @Test
@@ -353,7 +355,7 @@ class RequestHandlerTest {
 
     @Test
     void silenceResetsAndStaysAwayOnlyWithoutLeader() {
-        decide(new SignatureResult.Unanswered("no quorum"));
+        decide(new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("no quorum")));
         assertResets(Requests.request(Requests.prevote(7)), CloseReason.SILENCE, "no quorum");
         leader.heard(false);
         assertResets(Requests.request(Requests.prevote(7)), CloseReason.LACK_OF_LEADER, "no quorum");
@@ -384,7 +386,7 @@ class RequestHandlerTest {
         channel.runPendingTasks();
         assertThat(channel.<Object>readOutbound()).isNull();
         assertThat(owner.endings).containsExactly(ending);
-        assertThat(owner.reason).contains(reason);
+        assertThat(owner.reason.sentence()).contains(reason);
     }
 
     private void holdAnswers() {
@@ -403,7 +405,7 @@ class RequestHandlerTest {
         private final List<LinkState> states = new ArrayList<>();
         private final List<Outcome> outcomes = new ArrayList<>();
         private final List<CloseReason> endings = new ArrayList<>();
-        private String reason;
+        private Reason reason;
 
         @Override
         public void progressed(RequestHandler connection, LinkState state, Optional<NodeId> peer) {
@@ -415,12 +417,16 @@ class RequestHandlerTest {
 
         @Override
         public void answered(
-                RequestHandler connection, PrivvalRequest request, Outcome outcome, String detail, Duration took) {
+                RequestHandler connection,
+                PrivvalRequest request,
+                Outcome outcome,
+                Optional<Reason> why,
+                Duration took) {
             outcomes.add(outcome);
         }
 
         @Override
-        public void ended(RequestHandler connection, CloseReason ending, String reason) {
+        public void ended(RequestHandler connection, CloseReason ending, Reason reason) {
             endings.add(ending);
             this.reason = reason;
         }

@@ -19,6 +19,7 @@ import io.raftkms.signer.command.simulator.SimulatedValidator.AbandonedHandshake
 import io.raftkms.signer.command.simulator.SimulatedValidator.SigningOutcome;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.Dialer.Transport;
 import io.raftkms.signer.member.signing.LinkEvents.CloseReason;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
@@ -255,7 +256,8 @@ class ValidatorLinksTest {
         SimulatedValidator node = started(LinkMode.ALL);
         fixture.signatures.answerBy(result -> {
             fixture.signatures.answer();
-            return CompletableFuture.completedFuture(new SignatureResult.Unanswered("unknown outcome"));
+            return CompletableFuture.completedFuture(
+                    new SignatureResult.Unanswered(ReasonCode.NOT_COMMITTED.because("unknown outcome")));
         });
         assertSigned(node.signVote(Requests.prevote(1)));
         assertThat(fixture.events.endings).containsExactly(CloseReason.SILENCE);
@@ -313,7 +315,7 @@ class ValidatorLinksTest {
         asked.await();
         fixture.leader.heard(false);
         assertThat(state(links)).isEqualTo(LinkState.ADMITTED);
-        held.complete(new SignatureResult.Unanswered("no leader"));
+        held.complete(new SignatureResult.Unanswered(ReasonCode.NO_LEADER.because("is heard")));
         await().until(() -> state(links) == LinkState.WAITING_FOR_LEADER);
         fixture.signatures.answer();
         fixture.leader.heard(true);

@@ -1,0 +1,164 @@
+package io.raftkms.consensus;
+
+import java.io.EOFException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
+import java.util.Locale;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import javax.net.ssl.SSLException;
+
+/**
+ * Words the cause of a failure for operators: without the name of a Java class, and the same for each repetition of a
+ * failure. The words fit after a colon. A stack trace is for the log. {@code CallFailure} does this for gRPC.
+ */
+public final class PlainCause {
+    public static final String NO_ANSWER = "no answer in time";
+
+    /** The system's words for a port on which nothing listens. Java and Netty have no exception for only that. */
+    private static final String REFUSED = "connection refused";
+
+    private static final String CLOSED = "the connection was closed";
+
+    private static final String INTERNAL = "an internal error";
+
+    /** As {@code java.io.IOException: }, which a wrapping exception puts before the message of its cause. */
+    private static final Pattern CLASS_NAME =
+            Pattern.compile("\\b(?:[a-z][a-z0-9]*\\.)+[A-Z][\\w$]*(?:Exception|Error)\\b(?:: )?");
+
+    /** Netty names the system call: {@code recvAddress(..) failed with error(-104): Connection reset by peer}. */
+    private static final Pattern SYSTEM_CALL = Pattern.compile("\\w+\\(\\.\\.\\) failed(?: with error\\(-?\\d+\\))?: ");
+
+    private PlainCause() {}
+
+    public static String of(Throwable failure) {
+        Throwable cause = unwrapped(failure);
+        if (cause instanceof FileSystemException file) {
+            return (file.getFile() == null ? "" : file.getFile() + ": ") + of(file);
+        }
+        if (cause instanceof UnknownHostException) {
+            return ("unknown host " + message(cause).replaceFirst(":\\s.*", "")).strip();
+        }
+        if (isRefused(cause)) {
+            return REFUSED;
+        }
+        if (cause instanceof SSLException) {
+            return "TLS failed: " + ofTls(cause);
+        }
+        if (cause instanceof RejectedExecutionException) {
+            return "the process is shutting down";
+        }
+        if (isDefect(cause)) {
+            return INTERNAL;
+        }
+        String message = message(cause);
+        return message.isEmpty() ? withoutMessage(cause) : message;
+    }
+
+    /** The failure inside those that only carry it to another thread or through an interface. */
+    public static Throwable unwrapped(Throwable failure) {
+        Throwable cause = failure;
+        while (cause.getCause() != null
+                && (cause instanceof CompletionException
+                        || cause instanceof ExecutionException
+                        || cause instanceof UncheckedIOException
+                        || cause.getCause().toString().equals(cause.getMessage()))) {
+            cause = cause.getCause();
+        }
+        return cause;
+    }
+
+    /** Whether a connect failed because nothing listens on the port or socket. */
+    public static boolean isRefused(Throwable failure) {
+        return unwrapped(failure) instanceof ConnectException connect
+                && message(connect).toLowerCase(Locale.ROOT).startsWith(REFUSED);
+    }
+
+    private static String of(FileSystemException file) {
+        if (file.getReason() != null) {
+            return file.getReason();
+        }
+        if (file instanceof NoSuchFileException) {
+            return "no such file or directory";
+        }
+        if (file instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (file instanceof FileAlreadyExistsException) {
+            return "it exists already";
+        }
+        if (file instanceof NotDirectoryException) {
+            return "not a directory";
+        }
+        return file instanceof DirectoryNotEmptyException ? "the directory is not empty" : "it cannot be used";
+    }
+
+    /** The innermost failure names the certificate's fault. Netty appends the bytes that it could not read. */
+    private static String ofTls(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        String message = message(root);
+        if (message.startsWith("not an SSL/TLS record")) {
+            return "the other side does not speak TLS";
+        }
+        return message.isEmpty() ? withoutMessage(root) : message;
+    }
+
+    /** The messages of these name classes and methods. */
+    private static boolean isDefect(Throwable failure) {
+        return failure instanceof NullPointerException
+                || failure instanceof ClassCastException
+                || failure instanceof ReflectiveOperationException
+                || (failure instanceof LinkageError && !(failure instanceof UnsatisfiedLinkError));
+    }
+
+    private static String withoutMessage(Throwable failure) {
+        if (failure instanceof TimeoutException) {
+            return NO_ANSWER;
+        }
+        if (failure instanceof ClosedChannelException) {
+            return CLOSED;
+        }
+        if (failure instanceof UnresolvedAddressException) {
+            return "unknown host";
+        }
+        if (failure instanceof ConnectException) {
+            // Java's HTTP client drops the system's words.
+            return failure.getCause() instanceof UnresolvedAddressException ? "unknown host" : "cannot connect";
+        }
+        if (failure instanceof EOFException) {
+            return "the data ends too early";
+        }
+        if (failure instanceof CharacterCodingException) {
+            return "the text is not valid UTF-8";
+        }
+        if (failure instanceof InterruptedException || failure instanceof CancellationException) {
+            return "it was interrupted";
+        }
+        return failure.getCause() == null ? INTERNAL : of(failure.getCause());
+    }
+
+    private static String message(Throwable failure) {
+        if (failure.getMessage() == null || failure instanceof CharacterCodingException) {
+            return "";
+        }
+        String plain = CLASS_NAME.matcher(failure.getMessage()).replaceAll("");
+        return SYSTEM_CALL.matcher(plain).replaceAll("").strip();
+    }
+}

@@ -1,0 +1,33 @@
+package io.raftkms.consensus.ratis;
+
+import io.raftkms.consensus.PlainCause;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+
+/** Words the failure of a call to another member for operators, without gRPC's own text. See {@link PlainCause}. */
+public final class CallFailure {
+    private CallFailure() {}
+
+    /** @param failure may have gRPC's failure among its causes */
+    public static String of(Throwable failure) {
+        return of(Status.fromThrowable(failure));
+    }
+
+    /** Only the refusals of raftkms' own servers have a description that is worth showing. */
+    public static String of(Status status) {
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return PlainCause.NO_ANSWER;
+        }
+        if (status.getCause() != null) {
+            return PlainCause.of(status.getCause());
+        }
+        return switch (status.getCode()) {
+            case PERMISSION_DENIED, FAILED_PRECONDITION, INVALID_ARGUMENT ->
+                status.getDescription() == null ? "the call was refused" : status.getDescription();
+            case UNAVAILABLE -> "it does not accept calls now";
+            case UNIMPLEMENTED -> "this port or release does not know the call";
+            case CANCELLED -> "the call was cancelled";
+            case RESOURCE_EXHAUSTED -> "a message is too long";
+            default -> "the call failed there";
+        };
+    }
+}
