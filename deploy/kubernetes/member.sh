@@ -106,12 +106,16 @@ supervise() {
   wait "$member" || code=$?
 }
 
-# An update and an eviction wait for this: the member can sign, and since its start it has reached the others.
+# An update and an eviction wait for this: the cluster is healthy, the member's keys work, and since its start it has reached the
+# others. The state of a single chain does not count. An older image has no line about health, so its first line is used.
 ready() {
   [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
   status=$(cluster status)
-  verdict=$(echo "$status" | sed -n 1p)
-  [ "$verdict" = READY ] || fail "$verdict"
+  verdict=$(echo "$status" | grep -E '^(NOT )?HEALTHY' || echo "$status" | sed -n 1p)
+  case $verdict in
+    HEALTHY* | READY) ;;
+    *) fail "$verdict" ;;
+  esac
   name=$(field member <"$home/data/identity.json")
   ! echo "$status" | grep "^WARNING: member $name cannot sign" >&2 || exit 1
   [ ! -e "$caught_up" ] || return 0

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  * <table>
  * <caption>Routes</caption>
  * <tr><td>GET /healthz</td><td>both</td><td>200 while the process runs</td></tr>
- * <tr><td>GET /readyz</td><td>both</td><td>200 when a vote would be signed, else 503 and the cause</td></tr>
+ * <tr><td>GET /readyz</td><td>both</td><td>200 when a vote would be signed on every chain, else 503 and the cause</td></tr>
+ * <tr><td>GET /healthz/…, /api/chains/…</td><td>both</td><td>{@link StatusRoutes}</td></tr>
  * <tr><td>GET /metrics</td><td>both</td><td>Prometheus text</td></tr>
  * <tr><td>GET /api/status</td><td>both</td><td>{@link ClusterReport}</td></tr>
  * <tr><td>GET /</td><td>both</td><td>the page of the cluster: {@link PageRoutes}</td></tr>
@@ -47,13 +48,13 @@ public final class AdminRoutes {
     static final int BAD_BODY = 400;
     static final int CONFLICT = 409;
     static final int DEFECT = 500;
+    static final int UNAVAILABLE = 503;
     /** A state file has a few hundred bytes; base64 and JSON make it longer. */
     static final long MAX_BODY = 256 * 1024;
     /** Under this name, the route of a command has its {@link AdminCommand}. */
     static final String COMMAND = "command";
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
-    private static final int UNAVAILABLE = 503;
 
     private final Vertx vertx;
     private final ClusterView view;
@@ -83,6 +84,7 @@ public final class AdminRoutes {
     Router readOnly() {
         Router router = health(vertx, () -> view.notReady().map(NotReady::cause), metrics::text);
         read(router, "/api/status").handler(context -> answer(context, view.report()));
+        new StatusRoutes(view).addTo(router);
         groups.stream().filter(RouteGroup::readOnly).forEach(group -> group.addTo(router));
         return router;
     }
@@ -102,6 +104,8 @@ public final class AdminRoutes {
         Router router = Router.router(vertx);
         read(router, "/healthz").handler(context -> text(context, OK, "ok\n"));
         read(router, "/readyz").handler(context -> text(context, UNAVAILABLE, "not ready: " + why.getMessage() + "\n"));
+        read(router, "/healthz/*")
+                .handler(context -> text(context, UNAVAILABLE, "not healthy: " + why.getMessage() + "\n"));
         router.route().handler(context -> answer(context, CompletableFuture.failedFuture(why)));
         return router;
     }
@@ -153,7 +157,7 @@ public final class AdminRoutes {
         send(context, AdminReply.refused(status));
     }
 
-    private static void text(RoutingContext context, int status, String text) {
+    static void text(RoutingContext context, int status, String text) {
         context.response()
                 .setStatusCode(status)
                 .putHeader("content-type", "text/plain")

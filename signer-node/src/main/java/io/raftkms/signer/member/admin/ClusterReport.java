@@ -6,6 +6,8 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.common.OwnProgram.StartLine;
+import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
@@ -30,12 +32,13 @@ import java.util.stream.Collectors;
 /**
  * What {@code cluster status} shows.
  *
- * @param ready whether a vote that arrived now would be signed
+ * @param ready whether a vote that arrived now would be signed, on every chain of the member that was asked
  * @param cause why it would not be, null when ready
  * @param next the command that helps, null when ready
  * @param self the member that was asked
  * @param leader name of the leader, null without one
  * @param unusedKeys enrolled keys that no member has; empty while a member does not answer
+ * @param health whether the cluster is healthy, whatever its chains do
  */
 public record ClusterReport(
         boolean ready,
@@ -49,8 +52,116 @@ public record ClusterReport(
         long appliedIndex,
         List<Member> members,
         List<LedgerReport.Key> keys,
-        List<UnusedKey> unusedKeys) {
-    /** Whether the cluster signs, and if not, why and what to do; in the JSON too. */
+        List<UnusedKey> unusedKeys,
+        ClusterHealth health) {
+    /** Members of older releases do not report their health. One that hears a leader with keys counts as healthy. */
+    public ClusterReport {
+        unusedKeys = unusedKeys == null ? List.of() : unusedKeys;
+        if (health == null) {
+            boolean healthy = ready || isLed(leader, members);
+            health = ClusterHealth.of(healthy ? Optional.empty() : Optional.of(new NotReady(cause, next)));
+        }
+    }
+
+    /** As an older release reports it. */
+    public ClusterReport(
+            boolean ready,
+            String cause,
+            String next,
+            String clusterId,
+            String self,
+            String leader,
+            long term,
+            long commitIndex,
+            long appliedIndex,
+            List<Member> members,
+            List<LedgerReport.Key> keys,
+            List<UnusedKey> unusedKeys) {
+        this(
+                ready,
+                cause,
+                next,
+                clusterId,
+                self,
+                leader,
+                term,
+                commitIndex,
+                appliedIndex,
+                members,
+                keys,
+                unusedKeys,
+                null);
+    }
+
+    ClusterReport notReadyFor(NotReady why) {
+        return new ClusterReport(
+                false,
+                why.cause(),
+                why.next(),
+                clusterId,
+                self,
+                leader,
+                term,
+                commitIndex,
+                appliedIndex,
+                members,
+                keys,
+                unusedKeys,
+                health);
+    }
+
+    /** One line for each chain, those that need an operator first; in the JSON too. */
+    @JsonProperty(value = "chains", access = JsonProperty.Access.READ_ONLY)
+    public List<ChainStatus> chains() {
+        return ChainJudge.all(this);
+    }
+
+    /** Empty if neither the ledger nor a member or relay has the chain. */
+    public Optional<ChainStatus> chain(String id) {
+        return ChainEvidence.all(this).stream()
+                .filter(chain -> chain.id().equals(id))
+                .findFirst()
+                .map(chain -> new ChainJudge(this, chain).status());
+    }
+
+    /** How many chains sign; in the JSON too. */
+    @JsonProperty("summary")
+    public ChainSummary summary() {
+        return ChainSummary.of(this, chains());
+    }
+
+    /** The first line of the status: empty for READY, if the cluster is healthy and any chain can sign. */
+    public Optional<NotReady> unready() {
+        List<ChainStatus> chains = chains();
+        return health.healthy() && chains.stream().anyMatch(ChainStatus::canSign)
+                ? Optional.empty()
+                : Optional.of(ChainSummary.ofNone(this, chains));
+    }
+
+    /** The members that answered. */
+    public List<Member> answering() {
+        return members.stream().filter(member -> member.facts() != null).toList();
+    }
+
+    /** The leader, if it answered: the one that this member hears, else another one that says that it leads. */
+    Optional<Member> leading() {
+        return answering().stream()
+                .filter(member -> leader == null
+                        ? !member.name().equals(self) && member.facts().leads(member.name())
+                        : member.name().equals(leader))
+                .findFirst();
+    }
+
+    /** Whether the member that was asked hears a leader that is no witness. */
+    boolean isLed() {
+        return isLed(leader, members);
+    }
+
+    private static boolean isLed(String leader, List<Member> members) {
+        return leader != null && members.stream().noneMatch(one -> one.name().equals(leader) && one.witness());
+    }
+
+    /** Whether every chain signs, and if not, why and what to do; in the JSON too. */
     @JsonProperty("sentence")
     public String sentence() {
         return verdict().sentence();
@@ -111,11 +222,17 @@ public record ClusterReport(
                     .toList();
         }
 
+        /** The command that seals the key and writes its last state to the current directory. */
+        public String retirement(String configuration) {
+            return "raftkms state export -c " + configuration + " --chain-id " + StartLine.shellWord(chainId)
+                    + " --public-key " + publicKey + " --final --format bundle --out "
+                    + FirstMarks.stateFile(chainId, address) + ".json";
+        }
+
         /** A link to a node of the chain shows that the chain goes on. */
         private static boolean serves(ClusterReport.Member member, String chain) {
-            return member.facts().links() != null
-                    && member.facts().links().stream()
-                            .anyMatch(link -> link.chainId().equals(chain));
+            return member.facts().links().stream()
+                    .anyMatch(link -> link.chainId().equals(chain));
         }
 
         private static boolean has(ClusterReport.Member member, LedgerReport.Key key) {
@@ -139,6 +256,8 @@ public record ClusterReport(
      * @param follows name of the leader that the member hears, its own if it leads; empty if it hears none, null if the
      *     member does not report it
      * @param relays those that the member has heard in the last minutes; null if the member does not report it
+     * @param configuration the path of its configuration file; null if the member does not report it
+     * @param chains what else it knows about its chains
      */
     public record MemberFacts(
             String version,
@@ -151,7 +270,43 @@ public record ClusterReport(
             Long timeMs,
             List<String> warnings,
             String follows,
-            List<Relay> relays) {
+            List<Relay> relays,
+            String configuration,
+            ChainFacts chains) {
+        public MemberFacts {
+            links = links == null ? List.of() : links;
+            chains = chains == null ? ChainFacts.NONE : chains;
+        }
+
+        /** As an older release reports them. */
+        public MemberFacts(
+                String version,
+                List<Link> links,
+                List<Key> keys,
+                Disk disk,
+                Place place,
+                Certificate certificate,
+                List<String> commits,
+                Long timeMs,
+                List<String> warnings,
+                String follows,
+                List<Relay> relays) {
+            this(
+                    version,
+                    links,
+                    keys,
+                    disk,
+                    place,
+                    certificate,
+                    commits,
+                    timeMs,
+                    warnings,
+                    follows,
+                    relays,
+                    null,
+                    null);
+        }
+
         /** For a member that has heard no relay. */
         public MemberFacts(
                 String version,
@@ -199,7 +354,9 @@ public record ClusterReport(
                     timeMs,
                     warnings,
                     leader,
-                    heard);
+                    heard,
+                    configuration,
+                    chains);
         }
 
         boolean leads(String name) {

@@ -1,7 +1,5 @@
 package io.raftkms.signer.member.admin;
 
-import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -17,34 +15,40 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Why a vote that arrived now would not be signed, and the command that helps.
+ * Why something is not signed, and the command that helps.
  *
- * @param cause a few words
- * @param next a command, or what to look at
+ * @param headline the cause in a few words, without details that change from one request to the next
+ * @param cause the whole cause
+ * @param next a command, or what to look at; a command comes last
  */
-public record NotReady(String cause, String next) {
+public record NotReady(String headline, String cause, String next) {
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
     private static final String START =
             "start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)";
 
+    /** For a cause that is short enough to be its own headline. */
+    public NotReady(String cause, String next) {
+        this(cause, cause, next);
+    }
+
     public String line() {
         return "NOT READY: " + cause + ": " + next;
     }
 
-    /** The first words of the cause, which fit on a small screen. */
-    public String brief() {
-        String first = cause.split("[:;,(]", 2)[0].strip().replaceAll("([0-9A-Fa-f]{10})[0-9A-Fa-f]{30,}", "$1…");
-        return first.isEmpty() ? cause : first;
+    /** The same, with this configuration file in its commands; see {@link ConfigurationPaths#fill}. */
+    NotReady on(String configuration) {
+        return new NotReady(headline, cause, ConfigurationPaths.fill(next, configuration));
     }
 
     /** @param missing the members whose hello is still missing, with reasons */
     static NotReady hello(String missing) {
-        return new NotReady("waiting for hello from " + missing, START);
+        return new NotReady("waiting for other members", "waiting for hello from " + missing, START);
     }
 
     /** @param joiner this member, which no membership in its log names */
@@ -59,25 +63,21 @@ public record NotReady(String cause, String next) {
     /** Checked before every other cause: otherwise the advice would be to enrol the wrong key. */
     static NotReady lacking(Failure failure) {
         return new NotReady(
+                "this member lacks an enrolled key",
                 failure.code() + " " + failure.detail(),
                 failure.toDo().orElse(failure.code().toDo()));
     }
 
-    /** @param enrolling the command that enrols a key */
-    static Optional<NotReady> find(
-            Optional<MemberId> leader,
-            Leadership leadership,
+    /**
+     * Why the first of a member's keys would not sign.
+     *
+     * @param enrolling the command that enrols a key
+     */
+    static Optional<NotReady> ofKeys(
             LedgerState ledger,
             List<KeyId> configured,
             Optional<MemberFacts> ofLeader,
-            GroupStatus group,
             Function<KeyId, String> enrolling) {
-        if (leader.isEmpty()) {
-            return Optional.of(noLeader(group));
-        }
-        if (leadership.role() == Leadership.Role.LEADER && !leadership.ready()) {
-            return Optional.of(new NotReady("the leader is not ready yet", "ask again in a moment"));
-        }
         if (configured.isEmpty()) {
             return Optional.of(new NotReady("no key is configured", "raftkms config check"));
         }
@@ -102,38 +102,57 @@ public record NotReady(String cause, String next) {
                 "ask again in a moment; if this stays, raftkms start -c FILE on a member with the key");
     }
 
-    /** A listener or a witness signs nothing; it is ready while it follows a leader. */
-    static Optional<NotReady> ofListener(Optional<MemberId> leader, GroupStatus group) {
-        return leader.isPresent() ? Optional.empty() : Optional.of(noLeader(group));
-    }
-
-    private static NotReady noLeader(GroupStatus group) {
-        String names = group.members().stream()
-                .map(member -> member.id().name() + " (" + member.address() + ")")
-                .collect(Collectors.joining(", "));
-        return new NotReady(NO_LEADER + ": a majority of " + names + " must run and reach each other", START);
-    }
-
     /**
-     * The same, with what the other members say: those that answer need not be started.
+     * No leader is heard. The advice depends on what the other members say: those that answer need not be started.
      *
-     * @param leader another member that says that it leads
-     * @param silent the members that do not answer
+     * @param asked whether the members without facts were asked for them
      */
-    NotReady knowing(Optional<String> leader, List<String> silent) {
-        if (!cause.startsWith(NO_LEADER)) {
-            return this;
-        }
+    static NotReady noLeader(String self, List<ClusterReport.Member> members, boolean asked) {
+        Optional<String> leader = members.stream()
+                .filter(one -> !one.name().equals(self) && one.facts() != null)
+                .filter(one -> one.facts().leads(one.name()))
+                .map(ClusterReport.Member::name)
+                .findFirst();
         if (leader.isPresent()) {
             return new NotReady(
                     NO_LEADER + " is heard here, while " + leader.get() + " leads the others",
-                    "open the Raft ports between this member and the others; raftkms doctor -c FILE tries them");
+                    "open the Raft ports between this member and the others; this tests them: raftkms doctor -c FILE");
         }
-        return silent.isEmpty()
-                ? new NotReady(
-                        cause,
-                        "they all run, so ask again in a moment; if this stays, open their Raft ports to each other: raftkms doctor -c FILE tries them")
-                : new NotReady(cause, next + ": no answer from " + String.join(", ", silent));
+        String cause = members.stream()
+                .map(one -> one.name() + " (" + one.address() + ")")
+                .collect(Collectors.joining(", ", NO_LEADER + ": a majority of ", " must run and reach each other"));
+        List<String> silent = members.stream()
+                .filter(one -> one.facts() == null)
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        String next = !asked
+                ? START
+                : silent.isEmpty()
+                        ? "they all run, so ask again in a moment; if this stays, open their Raft ports to each other;"
+                                + " this tests them: raftkms doctor -c FILE"
+                        : SiteWarnings.drill(members)
+                                .flatMap(drill -> duringDrill(drill, silent))
+                                .orElse(START + ": no answer from " + String.join(", ", silent));
+        return new NotReady(NO_LEADER, cause, next);
+    }
+
+    /** A member that is silent for a drill runs, so starting it does nothing. A restart ends its silence. */
+    private static Optional<String> duringDrill(MemberFacts.Drill drill, List<String> silent) {
+        List<String> drilled = silent.stream().filter(drill.members()::contains).toList();
+        List<String> failed =
+                silent.stream().filter(name -> !drilled.contains(name)).toList();
+        if (drilled.isEmpty()) {
+            return Optional.empty();
+        }
+        String restart = "restart " + String.join(", ", drilled) + " (systemctl restart raftkms there)";
+        return Optional.of(
+                failed.isEmpty()
+                        ? "ask again in a moment; if this stays, " + restart + " to end the drill of site "
+                                + drill.site()
+                        : String.join(", ", failed) + " failed during the drill of site " + drill.site()
+                                + ", which lasts another " + drill.secondsLeft() + " s; to end the drill now, "
+                                + restart);
     }
 
     private static Optional<NotReady> ofKey(
@@ -168,6 +187,7 @@ public record NotReady(String cause, String next) {
             if (meant.isPresent()) {
                 NotReady plain = notEnrolled(key.chainId(), enrolling.apply(key));
                 return Optional.of(new NotReady(
+                        plain.headline(),
                         plain.cause() + ", but on chain " + meant.get() + " it is",
                         "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run raftkms reload -c"
                                 + " FILE; if it is another chain, " + plain.next()));
@@ -204,19 +224,25 @@ public record NotReady(String cause, String next) {
          * @param own keys of the member, one for each chain that they sign on
          */
         public static Optional<Failure> first(LedgerState ledger, Collection<KeyId> own) {
-            return all(ledger, own).findFirst();
+            return all(ledger, own, key -> true).findFirst();
+        }
+
+        /** Likewise, without keys that are paused or have not signed yet: their chain is still being prepared. */
+        static Optional<Failure> firstInUse(LedgerState ledger, Collection<KeyId> own) {
+            return all(ledger, own, key -> !key.unused() && key.pause().isEmpty())
+                    .findFirst();
         }
 
         /** Likewise, but only if another key of the member lies in the place of the enrolled one. */
         static Optional<Failure> firstReplaced(LedgerState ledger, Collection<KeyId> own) {
-            return all(ledger, own)
+            return all(ledger, own, key -> true)
                     .filter(failure -> failure.code() == MessageCode.KEY_NOT_ENROLLED)
                     .findFirst();
         }
 
-        private static Stream<Failure> all(LedgerState ledger, Collection<KeyId> own) {
+        private static Stream<Failure> all(LedgerState ledger, Collection<KeyId> own, Predicate<KeyState> which) {
             return ledger.keys().stream()
-                    .filter(enrolled -> !enrolled.sealed())
+                    .filter(enrolled -> !enrolled.sealed() && which.test(enrolled))
                     .map(KeyState::key)
                     .filter(enrolled -> !own.contains(enrolled))
                     .map(enrolled -> message(enrolled, ledger, own));
@@ -234,13 +260,13 @@ public record NotReady(String cause, String next) {
                 return Failure.of(
                         MessageCode.CONFIGURATION_NO_KEY,
                         "key " + shown + " is enrolled on chain " + chain + ", and this member does not have it",
-                        "add its table under [providers] on this member and run raftkms reload");
+                        "add its table under [providers] on this member and run raftkms reload -c FILE");
             }
             return Failure.of(
                     MessageCode.KEY_NOT_ENROLLED,
                     "this member's key of chain " + chain + " is " + strangers + ", but the enrolled one is " + shown,
                     "put the enrolled key in its place on this member (raftkms softsign show prints a file's public key)"
-                            + " and run raftkms reload");
+                            + " and run raftkms reload -c FILE");
         }
     }
 }

@@ -4,6 +4,7 @@ import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** The warnings about sites: one is away for a drill, or the key is left in only one. */
 final class SiteWarnings {
@@ -12,11 +13,7 @@ final class SiteWarnings {
     /** One sentence for each warning. */
     static List<String> of(ClusterReport report) {
         List<String> warnings = new ArrayList<>();
-        report.members().stream()
-                .filter(member -> member.facts() != null && member.facts().drill() != null)
-                .findFirst()
-                .ifPresent(member ->
-                        warnings.add("drill: " + member.facts().drill().sentence() + ", and comes back by itself"));
+        drill(report.members()).ifPresent(drill -> warnings.add(ofDrill(drill, report)));
         // Without witnesses, the number of members that answer tells the same.
         if (report.leader() != null && report.members().stream().anyMatch(ClusterReport.Member::witness)) {
             for (LedgerReport.Key key : report.keys()) {
@@ -28,6 +25,33 @@ final class SiteWarnings {
             }
         }
         return warnings;
+    }
+
+    /** The site drill that runs, as the first member that knows of it reports it. */
+    static Optional<MemberFacts.Drill> drill(List<ClusterReport.Member> members) {
+        return members.stream()
+                .filter(member -> member.facts() != null && member.facts().drill() != null)
+                .map(member -> member.facts().drill())
+                .findFirst();
+    }
+
+    /** A member forgets a drill when it restarts, and the others go on counting its seconds. */
+    private static String ofDrill(MemberFacts.Drill drill, ClusterReport report) {
+        List<String> restarted = report.answering().stream()
+                .filter(member -> drill.members().contains(member.name())
+                        && member.facts().drill() == null)
+                .map(ClusterReport.Member::name)
+                .toList();
+        List<String> silent = drill.members().stream()
+                .filter(name -> !restarted.contains(name))
+                .toList();
+        String back = String.join(", ", restarted) + " of site " + drill.site() + " is no longer silent";
+        if (silent.isEmpty()) {
+            return "drill: " + back + "; a restart ends the silence early";
+        }
+        return "drill: " + new MemberFacts.Drill(drill.site(), silent, drill.secondsLeft()).sentence()
+                + ", and comes back by itself; to end a member's silence at once, restart it"
+                + (restarted.isEmpty() ? "" : "; " + back);
     }
 
     /** The names of those members that answer and can sign with a key. */

@@ -41,10 +41,12 @@ import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.signer.member.admin.AdminApi.ReloadReport;
 import io.raftkms.signer.member.admin.AdminServer;
 import io.raftkms.signer.member.admin.AnswersView;
+import io.raftkms.signer.member.admin.ChainFacts;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterView;
 import io.raftkms.signer.member.admin.CommandForwarding;
 import io.raftkms.signer.member.admin.CommandForwarding.ForwardedCommands;
+import io.raftkms.signer.member.admin.ConfigurationPaths;
 import io.raftkms.signer.member.admin.ConfirmCommands;
 import io.raftkms.signer.member.admin.ExportCommands;
 import io.raftkms.signer.member.admin.GroupCommands;
@@ -106,6 +108,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -394,6 +397,10 @@ public final class SignerNode implements AutoCloseable {
                         () -> strays.set(StrayKeyFile.in(keys.current().configuration(), secrets).stream()
                                 .map(StrayKeyFile::warning)
                                 .toList())));
+        String file = configuration.file().toAbsolutePath().toString();
+        UnaryOperator<String> pasteable = text -> ConfigurationPaths.fill(text, file);
+        Function<KeyId, String> enrolling =
+                key -> pasteable.apply(FirstMarks.of(configuration.home()).command(key));
         Supplier<MemberFacts> facts = () -> new MemberFacts(
                 version,
                 MemberFacts.Link.of(links.status(), clock.instant()),
@@ -412,6 +419,7 @@ public final class SignerNode implements AutoCloseable {
                         shares.status().facts()),
                 certificateWatch.facts(),
                 Stream.concat(confirmations.warnings().stream(), commits.warnings().stream())
+                        .map(pasteable)
                         .toList(),
                 clock.millis(),
                 Stream.of(
@@ -427,9 +435,17 @@ public final class SignerNode implements AutoCloseable {
                                 UpgradeCommands.warning(member).stream(),
                                 record.flatMap(SignedHeightsFile::warning).stream())
                         .flatMap(all -> all)
+                        .map(pasteable)
                         .toList(),
                 null,
-                relays.relays());
+                relays.relays(),
+                file,
+                ChainFacts.of(
+                        member.ledger(),
+                        keys.ids(),
+                        enrolling,
+                        commits.observations(),
+                        shares.status().unacceptedLowerings()));
         ClusterView view = new ClusterView(
                 member,
                 settings.clusterId(),
@@ -438,10 +454,10 @@ public final class SignerNode implements AutoCloseable {
                 () -> candidacy.hasReason(Candidacy.Reason.KEYS),
                 leaderless,
                 joiner,
-                key -> FirstMarks.of(configuration.home()).command(key));
+                enrolling);
         AnswersView answers = new AnswersView(member, recent);
         peers.serve(new PeerCallHandler.Served(signing, view, answers, relayed, relays));
-        new ReadinessLog(view::notReady).start(checks);
+        new ReadinessLog(view::recent).start(checks);
 
         MemberGauges gauges = new MemberGauges(metrics);
         gauges.ofProcess(version, clock);

@@ -115,6 +115,11 @@ public final class ShareStatus {
         return warnings;
     }
 
+    /** The chains on which this member withholds its share until its operator accepts a lowering. */
+    public List<String> unacceptedLowerings() {
+        return lowered().stream().map(state -> state.key().chainId()).toList();
+    }
+
     private List<KeyState> lowered() {
         List<KeyState> lowered = new ArrayList<>();
         for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {

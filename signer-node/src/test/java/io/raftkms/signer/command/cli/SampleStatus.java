@@ -14,8 +14,9 @@ public final class SampleStatus {
      * @param link state of the link, as {@code admitted}
      */
     public static ClusterReport ready(String publicKey, String link) {
+        MemberFacts.Answers signed = new MemberFacts.Answers(2_000L, 0, 0, null, false, null);
         MemberFacts.Link one =
-                new MemberFacts.Link("chain-1", "tcp://10.0.0.5:26658", link, 5, 9, "7/0/precommit", null, 0.4, null);
+                new MemberFacts.Link("chain-1", "tcp://10.0.0.5:26658", link, 5, 9, "7/0/precommit", null, 0.4, signed);
         MemberFacts facts =
                 new MemberFacts("0.1.0", List.of(one), List.of(new MemberFacts.Key("chain-1", publicKey, true)));
         return new ClusterReport(
@@ -33,8 +34,28 @@ public final class SampleStatus {
                         new ClusterReport.Member("b", "0b", "10.0.0.12:26670", "follower", true, 8L, 4L, null),
                         new ClusterReport.Member(
                                 "c", "000000000000000c", "10.0.0.13:26670", "unknown", false, null, null, null)),
-                List.of(key(publicKey, "enrolled")),
+                List.of(key("chain-1", publicKey, "enrolled")),
                 List.of());
+    }
+
+    /** A cluster whose member a leads, with these chains; those in {@code paused} are paused, and the others sign. */
+    public static ClusterReport withChains(List<String> chains, List<String> paused) {
+        MemberFacts.Answers signed = new MemberFacts.Answers(2_000L, 0, 0, null, false, null);
+        MemberFacts facts = new MemberFacts(
+                "0.1.0",
+                chains.stream()
+                        .map(chain -> new MemberFacts.Link(
+                                chain, "tcp://10.0.0.5:26658", "admitted", 5, 9, "7/0/precommit", null, 0.4, signed))
+                        .toList(),
+                chains.stream()
+                        .map(chain -> new MemberFacts.Key(chain, "00", true))
+                        .toList());
+        List<LedgerReport.Key> keys = chains.stream()
+                .map(chain -> key(chain, "00", paused.contains(chain) ? "paused" : "enrolled"))
+                .toList();
+        ClusterReport.Member a =
+                new ClusterReport.Member("a", "0a", "10.0.0.11:26670", "leader", true, 7L, null, facts);
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, List.of(a), keys, List.of());
     }
 
     /** The same cluster, as another member than the leader shows it. */
@@ -73,9 +94,9 @@ public final class SampleStatus {
                 ready.unusedKeys());
     }
 
-    private static LedgerReport.Key key(String publicKey, String state) {
+    private static LedgerReport.Key key(String chain, String publicKey, String state) {
         LedgerReport.Mark mark = new LedgerReport.Mark(7, 0, "precommit");
         return new LedgerReport.Key(
-                "chain-1", "ed25519", publicKey, "A6F4BC32", "new chain", mark, 3, state, null, null, null, null);
+                chain, "ed25519", publicKey, "A6F4BC32", "new chain", mark, 3, state, null, null, null, null);
     }
 }

@@ -2,7 +2,6 @@ package io.raftkms.signer.command.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.signer.command.cli.ClusterStatus.TopCommand;
 import io.raftkms.signer.command.cli.Terminal.Screen;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import java.io.IOException;
@@ -11,6 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -41,7 +41,7 @@ class TopCommandTest {
             assertThat(run.exitCode()).as(run.err()).isZero();
             assertThat(run.out())
                     .startsWith(
-                            "SIGNING: chain-1 at 7/0/precommit\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
+                            "SIGNING: chain-1 at 7/0/precommit\nHEALTHY: a leads, and 1 of 3 members answer\nlast minute: 1 signed, 0 without an answer, p50 7.8 ms, p99 7.8 ms\n")
                     .doesNotContain("\u001b");
         }
     }
@@ -63,29 +63,47 @@ class TopCommandTest {
 
     @Test
     void firstLineIsOneSentenceOnWhetherTheValidatorSigns() {
-        assertThat(TopCommand.page(SampleStatus.ready("00", "admitted"), NONE).get(0))
+        assertThat(TopPage.of(SampleStatus.ready("00", "admitted"), NONE).get(0))
                 .isEqualTo("SIGNING: chain-1 at 7/0/precommit");
-        assertThat(TopCommand.page(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE)
-                        .get(0))
-                .isEqualTo("NOT SIGNING: no leader: raftkms start -c FILE");
-        assertThat(TopCommand.page(SampleStatus.ready("00", "dialing"), NONE).get(0))
+        assertThat(TopPage.of(SampleStatus.notReady("no leader", "raftkms start -c FILE"), NONE))
+                .startsWith(
+                        "NOT SIGNING: no leader",
+                        "NOT HEALTHY: no leader",
+                        "  no leader",
+                        "  to do: raftkms start -c FILE");
+        assertThat(TopPage.of(SampleStatus.ready("00", "dialing"), NONE).get(0))
                 .startsWith("NOT SIGNING: no node of chain-1 asks");
     }
 
     @Test
     void showsMembersWithLagLinksAndPositions() {
-        List<String> lines = TopCommand.page(SampleStatus.ready("00", "admitted"), NONE).stream()
+        List<String> lines = TopPage.of(SampleStatus.ready("00", "admitted"), NONE).stream()
                 .map(line -> line.replaceAll(" +", " "))
                 .toList();
 
         assertThat(lines)
                 .contains(
-                        "MEMBER ROLE BEHIND HEARD CLUSTER cluster-1",
-                        "a leader - 7 ms 10.0.0.11:26670",
-                        "b follower 4 8 ms 10.0.0.12:26670",
-                        "c no answer - - 10.0.0.13:26670",
-                        "a admitted 0.4 ms 7/0/precommit tcp://10.0.0.5:26658",
-                        "chain-1 enrolled 7/0/precommit A6F4BC32");
+                        "CHAIN STATE SIGNED MISSED POSITION NODE",
+                        "chain-1 signing 2 s ago - 7/0/precommit 10.0.0.5",
+                        "MEMBER ROLE ADDRESS HEARD BEHIND VERSION",
+                        "a leader 10.0.0.11:26670 7 ms - 0.1.0",
+                        "b follower 10.0.0.12:26670 8 ms 4 -",
+                        "c no answer 10.0.0.13:26670 - - -",
+                        "a admitted chain-1 10.0.0.5 0.4 ms 7/0/precommit");
+    }
+
+    @Test
+    void showsTheChainsThatDoNotSignFirstAndStaysShortWith200Chains() {
+        List<String> chains =
+                IntStream.range(100, 300).mapToObj(i -> "chain-" + i).toList();
+
+        List<String> page = TopPage.of(SampleStatus.withChains(chains, List.of("chain-250")), NONE);
+
+        assertThat(page.get(0)).isEqualTo("NOT SIGNING on chain-250: 199 of 200 chains sign");
+        assertThat(page.get(5)).matches("chain-250 +paused .*");
+        assertThat(page.get(7)).isEqualTo("  to do: raftkms resume -c FILE --chain-id chain-250");
+        assertThat(page).contains("and 190 more: 190 signing").hasSizeLessThan(40);
+        assertThat(page).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));
     }
 
     @Test
@@ -96,7 +114,7 @@ class TopCommandTest {
         List<AnswersReport.Answer> others = List.of(
                 new AnswersReport.Answer(1, 61_000_000, 900_000, true), new AnswersReport.Answer(2, 5, 900_000, false));
 
-        String minute = TopCommand.lastMinute(new AnswersReport(
+        String minute = TopPage.lastMinute(new AnswersReport(
                 List.of(new AnswersReport.Member("a", "1", hundred), new AnswersReport.Member("b", "2", others))));
 
         assertThat(minute).isEqualTo("last minute: 100 signed, 1 without an answer, p50 50.0 ms, p99 99.0 ms");

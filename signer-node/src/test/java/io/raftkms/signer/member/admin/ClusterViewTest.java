@@ -45,8 +45,8 @@ class ClusterViewTest {
 
         assertThat(report.ready()).isFalse();
         assertThat(view.notReady().orElseThrow().line())
-                .startsWith("NOT READY: every vote of chain-1 is refused: ")
-                .contains("raftkms state raise -c FILE --chain-id chain-1 --height 5000000");
+                .startsWith("NOT READY: every vote of chain-1 is refused: height is too far above");
+        assertThat(report.health().healthy()).isTrue();
     }
 
     /** To start members that run does not help. */

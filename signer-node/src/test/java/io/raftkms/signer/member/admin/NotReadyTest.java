@@ -6,6 +6,7 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.origin.FirstMarks;
@@ -194,6 +195,27 @@ class NotReadyTest {
         configured = List.of(SECOND);
 
         assertThat(view().notReady().orElseThrow().cause()).startsWith("RK-1205 ");
+    }
+
+    @Test
+    void keyThatIsNotEnrolledLeavesTheClusterHealthy() {
+        member.lead(1);
+
+        assertThat(view().recent().health().healthy()).isTrue();
+    }
+
+    /** The chain was enrolled on another member a moment before this member got its table. */
+    @Test
+    void lackingKeyIsAFaultOfTheMemberOnceItHasSigned() {
+        KeyId prepared = new KeyId("new-1", new RecordedKey(2).publicKey());
+        member.lead(1);
+        enrol(KEY);
+        enrol(prepared);
+        assertThat(view().recent().health().healthy()).isTrue();
+
+        member.commit(new Command.Raise(prepared, new Enrolment.Floor(HeightRoundStep.endOf(9), Optional.empty())));
+
+        assertThat(view().recent().health().cause()).startsWith("RK-1011 ");
     }
 
     private void assertLine(String line) {

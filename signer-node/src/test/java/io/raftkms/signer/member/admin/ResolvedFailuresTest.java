@@ -10,7 +10,6 @@ import io.raftkms.consensus.rule.Pause;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
-import io.raftkms.signer.member.admin.ClusterView.ResolvedFailures;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;

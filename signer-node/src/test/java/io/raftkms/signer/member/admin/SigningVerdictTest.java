@@ -21,9 +21,9 @@ class SigningVerdictTest {
     void namesTheLastPositionOfEachChain() {
         ClusterReport report = ready(
                 List.of(link("chain-1", "parked"), link("chain-1", "admitted"), link("chain-2", "admitted")),
-                List.of(key("chain-1", SIGNED), key("chain-2", new LedgerReport.Mark(9, Integer.MAX_VALUE, "none"))));
+                List.of(key("chain-1", SIGNED), key("chain-2", SIGNED)));
 
-        assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit, chain-2 from height 10");
+        assertThat(report.sentence()).isEqualTo("SIGNING: chain-1 at 123/0/precommit, chain-2 at 123/0/precommit");
     }
 
     @Test
@@ -40,9 +40,10 @@ class SigningVerdictTest {
     @Test
     void saysWhyNotAndWhatToDo() {
         ClusterReport report =
-                report(false, "key of chain chain-1 is paused", "raftkms resume -c FILE", List.of(), List.of());
+                report(false, "no leader", "start the members", null, List.of(), List.of(key("chain-1", SIGNED)));
 
-        assertThat(report.sentence()).isEqualTo("NOT SIGNING: key of chain chain-1 is paused: raftkms resume -c FILE");
+        assertThat(report.sentence()).isEqualTo("NOT SIGNING: no leader: start the members");
+        assertThat(report.health().healthy()).isFalse();
     }
 
     @Test
@@ -52,11 +53,11 @@ class SigningVerdictTest {
         assertThat(ready(List.of(link("chain-1", "dialing")), keys).sentence())
                 .startsWith("NOT SIGNING: no node of chain-1 asks for signatures: ");
         assertThat(ready(List.of(), keys).sentence())
-                .startsWith("NOT SIGNING: no member has a link to a validator node: ");
+                .startsWith("NOT SIGNING: no member or relay has a link to a node of chain-1: ");
     }
 
     @Test
-    void everyVoteIsRefusedAndACommandHelps() {
+    void adviceInTheSentenceOfAnOlderMemberIsNotRepeated() {
         MemberFacts.Link refusing = link(
                 "chain-1",
                 "admitted",
@@ -68,10 +69,12 @@ class SigningVerdictTest {
         ClusterReport report = ready(List.of(refusing), List.of(key("chain-1", FLOOR)));
 
         assertThat(report.sentence())
-                .isEqualTo("NOT SIGNING: every vote of chain-1 is refused: height is too far above the last one: asked"
-                        + " 5000000/0/prevote, last height 0: if the chain really is there, raftkms state raise -c FILE"
-                        + " --chain-id chain-1 --height 5000000");
-        assertThat(report.verdict().headline()).isEqualTo("NOT SIGNING: every vote of chain-1 is refused");
+                .startsWith("NOT SIGNING: every vote of chain-1 is refused: height is too far above the last one: asked"
+                        + " 5000000/0/prevote, last height 0: nothing to do")
+                .doesNotContain("state raise");
+        assertThat(report.verdict().headline())
+                .isEqualTo(
+                        "NOT SIGNING: every vote of chain-1 is refused: the node asks for a height far above the mark");
         assertThat(SigningVerdict.lost(report)).isPresent();
     }
 
@@ -85,8 +88,8 @@ class SigningVerdictTest {
                 refused(2, "height regression: asked 7/0/prevote, last height 9"));
 
         assertThat(ready(List.of(refusing), List.of(key("chain-1", FLOOR))).sentence())
-                .startsWith("NOT SIGNING: every vote of chain-1 is refused: the node asks for height 7, and heights up"
-                        + " to 9 may have been signed: let the node catch up")
+                .startsWith(
+                        "NOT SIGNING: every vote of chain-1 is refused: height regression: asked 7/0/prevote, last height 9: let the node catch up")
                 .doesNotContain("lower", "forget", "never-used");
     }
 
@@ -139,7 +142,8 @@ class SigningVerdictTest {
         assertThat(report.verdict().warnings())
                 .singleElement()
                 .asString()
-                .startsWith("the last 4 signatures for node tcp://127.0.0.1:26658 took more than a second each");
+                .startsWith(
+                        "the last 4 signatures for node tcp://127.0.0.1:26658 of chain-1 took more than a second each");
     }
 
     /** To start a node that runs does not help. */
@@ -343,9 +347,13 @@ class SigningVerdictTest {
         return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
     }
 
-    /** Of a member that does not report what became of requests. */
+    /** A link that has signed a moment ago if it is admitted, and else never. */
     private static MemberFacts.Link link(String chainId, String state) {
-        return new MemberFacts.Link(chainId, NODE, state, 1, 1, null, null, null, null);
+        return link(
+                chainId,
+                state,
+                null,
+                new MemberFacts.Answers(state.equals("admitted") ? 100L : null, 0, 0, null, false, null));
     }
 
     private static MemberFacts.Link link(String chainId, String state, String asked, MemberFacts.Answers answers) {

@@ -7,21 +7,23 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.raftkms.signer.ManualScheduler;
-import io.raftkms.signer.member.admin.NotReady;
-import java.util.Optional;
+import io.raftkms.signer.command.cli.SampleStatus;
+import io.raftkms.signer.member.admin.ClusterHealth;
+import io.raftkms.signer.member.admin.ClusterReport;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class ReadinessLogTest {
-    private static final Optional<NotReady> PAUSED =
-            Optional.of(new NotReady("key of chain c is paused", "raftkms resume"));
+    private static final ClusterReport SIGNING = SampleStatus.withChains(List.of("c"), List.of());
+    private static final ClusterReport PAUSED = SampleStatus.withChains(List.of("c"), List.of("c"));
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(ReadinessLog.class);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final ManualScheduler scheduler = new ManualScheduler();
-    private Optional<NotReady> now = Optional.empty();
+    private ClusterReport now = SIGNING;
 
     @BeforeEach
     void listen() {
@@ -42,25 +44,52 @@ class ReadinessLogTest {
         looks(3);
         now = PAUSED;
         looks(3);
-        now = Optional.empty();
+        now = SIGNING;
         looks(3);
 
         assertThat(lines.list)
                 .extracting(line -> line.getLevel() + " " + line.getFormattedMessage())
-                .containsExactly("WARN NOT READY: key of chain c is paused: raftkms resume", "INFO READY");
+                .containsExactly(
+                        "WARN NOT READY: key of chain c is paused: raftkms resume -c FILE --chain-id c", "INFO READY");
     }
 
-    /** While every vote is refused, the last refused height changes all the time. */
     @Test
     void newDetailsOfACauseAreNoNewLine() {
-        for (int height = 1; height < 4; height++) {
-            now = Optional.of(new NotReady("every vote of c is refused: asked " + height, "wait"));
+        for (int count = 1; count < 4; count++) {
+            now = new ClusterReport(
+                    false,
+                    null,
+                    null,
+                    "cluster",
+                    "a",
+                    null,
+                    1,
+                    1,
+                    1,
+                    List.of(),
+                    List.of(),
+                    List.of(),
+                    new ClusterHealth(false, "waiting", "waiting for " + count + " members", "start them"));
             looks(2);
         }
 
         assertThat(lines.list)
                 .extracting(ILoggingEvent::getFormattedMessage)
-                .containsExactly("NOT READY: every vote of c is refused: asked 1: wait");
+                .containsExactly("NOT READY: waiting for 1 members: start them");
+    }
+
+    @Test
+    void oneChainOfSeveralHasLinesOfItsOwn() {
+        now = SampleStatus.withChains(List.of("c", "d"), List.of("d"));
+        looks(3);
+        now = SampleStatus.withChains(List.of("c", "d"), List.of());
+        looks(3);
+
+        assertThat(lines.list)
+                .extracting(line -> line.getLevel() + " " + line.getFormattedMessage())
+                .containsExactly(
+                        "WARN NOT SIGNING: key of chain d is paused: raftkms resume -c FILE --chain-id d",
+                        "INFO SIGNING: d at 7/0/precommit");
     }
 
     @Test
@@ -68,7 +97,7 @@ class ReadinessLogTest {
         looks(1);
         now = PAUSED;
         looks(1);
-        now = Optional.empty();
+        now = SIGNING;
         looks(3);
 
         assertThat(lines.list).isEmpty();

@@ -111,7 +111,7 @@ verdict=READY
 for name in "${members[@]}"; do
   said=$(ask "${host_of[$name]}" "$name" await_leader "$patience") || fail "member $name on ${host_of[$name]} is not in service"
   say "member $name: runs and knows the leader"
-  # A witness has no key to miss, so it can be READY when the others are not.
+  # One member can lack a key while the others are READY.
   [ "$said" = READY ] || verdict=$said
 done
 

@@ -45,6 +45,27 @@ raftkms() { runuser -u raftkms -- "$(program)" "$@" </dev/null 9>&-; }
 
 status() { raftkms cluster status -c "$home/$config"; }
 
+# Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`. An older raftkms has no line about
+# health. Its first line tells: it names the state of a single chain only if the cluster itself is in order.
+health() {
+  awk 'NR == 1 { first = $0 } NR == 3 && /^(NOT )?HEALTHY/ { own = $0 }
+    END {
+      if (own != "") print (own ~ /^HEALTHY/ ? "HEALTHY" : own)
+      else if (first ~ /^READY$|^NOT READY: (key of chain [^ ]+ is (paused|sealed|not enrolled):|every vote of )/) print "HEALTHY"
+      else print first
+    }'
+}
+
+own_health() { { status 2>&1 || true; } | health; }
+
+# Prints the line of health, followed by the whole status.
+health_and_status() {
+  local said
+  said=$(status)
+  health <<<"$said"
+  printf '%s\n' "$said"
+}
+
 running() { systemctl -q is-active "$unit"; }
 
 fail_with_log() {
@@ -248,7 +269,7 @@ progress() { # deb|tarball SUM
   esac
   require_own_units
   [ "$1" != deb ] || command -v dpkg >/dev/null || fail "this host has no dpkg: take the tarball"
-  if [ -e "$notes/$unit.unfinished" ] && { ! running || { [ "$name" != :relay ] && [[ $(status 2>&1) != READY* ]]; }; }; then
+  if [ -e "$notes/$unit.unfinished" ] && { ! running || { [ "$name" != :relay ] && [ "$(own_health)" != HEALTHY ]; }; }; then
     echo unfinished
   elif ! running; then
     fail "$unit does not run. Find out why, and start it before you upgrade."
@@ -271,9 +292,9 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
     await_relay
   else
     deadline=$((SECONDS + $3))
-    until [[ $(status 2>&1) = READY* ]]; do
+    until [ "$(own_health)" = HEALTHY ]; do
       [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has ended."
-      [ "$SECONDS" -lt "$deadline" ] || fail_with_log "The member is not READY after $3 s: $(status 2>&1 | sed -n 1p)."
+      [ "$SECONDS" -lt "$deadline" ] || fail_with_log "The member is not healthy after $3 s: $(own_health)."
       sleep 0.5
     done
   fi

@@ -2,7 +2,8 @@
 # Usage: upgrade.sh [--relay HOST]... [--check] [--wait SECONDS] PACKAGE
 #
 # Installs a .deb or .tar.gz of raftkms on the hosts in hosts.txt and restarts them one after the other: followers, the leader,
-# the relays. Before and after each member the leader must say READY, no WARNING about a key, and BEHIND 0 for every member.
+# the relays. Before and after each member the leader must say HEALTHY, no WARNING about a member's key, and BEHIND 0 for
+# every member. A chain that does not sign, because it is halted, paused or being prepared, does not hold up the upgrade.
 # It writes into no home. After an interruption run the same line again; the way back is the same line with the old package.
 #
 #   --relay HOST     also upgrade the relay on this host, and add it to hosts.txt
@@ -16,12 +17,12 @@
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 [ -n "$package" ] || wrong_usage "name the package to install"
 
-# Sets status to the leader's `cluster status`, and leader to its name. Only the leader knows BEHIND.
+# Sets status to the leader's health and `cluster status`, and leader to its name. Only the leader knows BEHIND.
 leader=''
 ask_leader() {
   local name
   for name in $leader "${members[@]}"; do
-    status=$(ask "${host_of[$name]}" "$name" status 2>/dev/null) || continue
+    status=$(ask "${host_of[$name]}" "$name" health_and_status 2>/dev/null) || continue
     if [[ $'\n'$(table) = *$'\n'"$name leader"* ]]; then
       leader=$name
       return
@@ -43,7 +44,7 @@ examine() { # a member that may be away
   trouble='no member answers as the leader'
   ask_leader || return 0
   trouble=$(head -n 1 <<<"$status")
-  [ "$trouble" = READY ] || return 0
+  [ "$trouble" = HEALTHY ] || return 0
   trouble=$(grep -E '^WARNING: member .*(cannot sign|no key)' <<<"$status" | grep -Ev "^WARNING: member $1[ :]" | sed -n 1p) || true
   [ -z "$trouble" ] || return 0
   while read -r name role row; do
@@ -118,4 +119,4 @@ done
 if [ ${#relays[@]} -eq 0 ] && [[ $(table) = *relay:* ]]; then
   say "The cluster has a relay that is not in hosts.txt: $0 --relay HOST PACKAGE"
 fi
-finish "READY, and no member is behind."
+finish "HEALTHY, and no member is behind."
