@@ -184,13 +184,16 @@ public sealed interface StateFile {
      * v3.3): CometBFT's fields, but with a quoted round, as Go writes 64-bit numbers, and two fields of its own:
      * {@code nonce_public}, which is always present and was called {@code ephemeral_public} up to v3.0, and
      * {@code vote_ext_signature} since v3.3. Steps are numbered as in CometBFT. The signature in a share file is only
-     * that of one share and verifies under no key, but its position is valid.
+     * that of one share and verifies under no key, but its position is valid. Both files have the same fields, so only
+     * their names tell them apart.
      *
      * @param at the last signed position
      * @param last what was signed there, if the file contains it
      */
     public record HorcruxStateFile(HeightRoundStep at, Optional<Signed> last) implements StateFile {
         private static final FileKind KIND = FileKind.HORCRUX_STATE;
+        private static final String WHOLE_NAME = "priv_validator_state";
+        private static final String SHARE_NAME = "share_sign_state";
         private static final String NONCE = "nonce_public";
         private static final String NONCE_UP_TO_3_0 = "ephemeral_public";
         private static final String EXTENSION = "vote_ext_signature";
@@ -205,6 +208,26 @@ public sealed interface StateFile {
          */
         public static HorcruxStateFile parse(byte[] content) throws FileFormatException {
             return read(JsonFields.parse(KIND, content));
+        }
+
+        /**
+         * Whether the file belongs to another key, which {@link ImportedState} cannot tell from the content alone. Horcrux
+         * verifies a signature before it writes {@code CHAIN_priv_validator_state.json} (v2.1 to v3.3), so only a share
+         * file may have a signature that does not verify. A file that was renamed may be a share file if it comes together
+         * with a file that proves the key.
+         *
+         * @param name of the file, without its directory
+         * @param keyProven whether another file that was given with it has a signature by the key
+         * @return why the file is refused, as the end of a sentence; empty if it may be the key's
+         */
+        public Optional<String> whyForeign(String name, ConsensusPublicKey key, boolean keyProven) {
+            boolean whole = name.contains(WHOLE_NAME);
+            boolean mayBeShare = !whole && (name.contains(SHARE_NAME) || keyProven);
+            return last.filter(signed ->
+                            !mayBeShare && !SignatureVerifier.of(key).verifies(signed.signBytes(), signed.signature()))
+                    .map(signed -> "its last signature is not by key " + ConsensusAddress.of(key)
+                            + ": it is the file of another validator, or was changed"
+                            + (whole ? "" : ". If it is a share file, give it its name CHAIN_" + SHARE_NAME + ".json"));
         }
 
         /** True if the file has a field that only Horcrux writes. */
@@ -409,7 +432,8 @@ public sealed interface StateFile {
                 return new Foreign("it says " + file.at() + ", but its last signature is for " + signedAt.get()
                         + ": it was changed");
             }
-            // The signature in the file of a Horcrux share is only a part of one, and verifies under no key.
+            // The signature in the file of a Horcrux share is only a part of one, and verifies under no key. Whoever
+            // knows the file's name has to ask HorcruxStateFile.whyForeign as well.
             return verified
                     ? new Reusable(file.at(), last.signBytes())
                     : new FloorOnly(file.at(), "its signature may be that of a share, which proves no key");

@@ -3,6 +3,7 @@ package io.raftkms.protocol.files;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.StateFile.HorcruxStateFile;
 import io.raftkms.protocol.files.StateFile.ImportedState;
@@ -61,6 +62,28 @@ class HorcruxStateFileTest {
                 .isInstanceOfSatisfying(
                         ImportedState.FloorOnly.class,
                         floor -> assertThat(floor.at()).isEqualTo(new HeightRoundStep(7, 1, Step.PREVOTE)));
+    }
+
+    @Test
+    void onlyAShareFileMayHaveASignatureThatDoesNotVerify() throws Exception {
+        ConsensusPublicKey own = PrivValidatorKeyFile.parse(Vectors.read(DIR + "priv_validator_key.json"))
+                .publicKey();
+        ConsensusPublicKey other = SecretSeed.copyOf(new byte[32]).ed25519PublicKey();
+        HorcruxStateFile file = HorcruxStateFile.parse(
+                horcrux(PrivValidatorStateFile.parse(Vectors.read(DIR + "priv_validator_state.json")), "nonce_public"));
+
+        assertThat(file.whyForeign("c_priv_validator_state.json", own, false)).isEmpty();
+        assertThat(file.whyForeign("renamed.json", own, false)).isEmpty();
+        assertThat(file.whyForeign("c_priv_validator_state.json", other, true))
+                .get()
+                .asString()
+                .contains("another validator");
+        assertThat(file.whyForeign("c_share_sign_state.json.bak", other, false)).isEmpty();
+        assertThat(file.whyForeign("renamed.json", other, true)).isEmpty();
+        assertThat(file.whyForeign("renamed.json", other, false))
+                .get()
+                .asString()
+                .contains("CHAIN_share_sign_state.json");
     }
 
     /** Horcrux 3.3.2 wrote the file: it has a signature and sign bytes, both empty. */
