@@ -33,9 +33,10 @@ final class ConfigCommand extends CommandGroup {
     @Command(
             name = "check",
             description = {
-                "Check a raftkms.toml or tmkms.toml.",
+                "Check a raftkms.toml, tmkms.toml or relay.toml.",
                 "Shows all errors at once, each with line, column and a suggestion. Then checks the key and TLS files that"
-                        + " it names, as a start does: missing, unreadable, open to others, damaged.",
+                        + " it names, as a start does: missing, unreadable, open to others, damaged. For a relay, it checks only relay.toml itself.",
+                "Warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
                 "For a noise:// address it shows this member's peer id, and the line that the node needs."
             },
             exitCodeList = {
@@ -77,7 +78,10 @@ final class ConfigCommand extends CommandGroup {
         @Override
         public Integer call() {
             Path file = environment.path(given);
-            ConfigurationReading reading = ConfigurationFile.read(file);
+            ConfigurationReading reading = ConfigurationFile.readEither(file);
+            if (reading instanceof ConfigurationReading.OfRelay relay) {
+                return accept(file, relay);
+            }
             if (reading instanceof ConfigurationReading.Invalid invalid) {
                 List<Finding> problems = invalid.problems().stream()
                         .map(one -> Finding.of(MessageCode.of(one.fault()).code(), one.spot(), one.text()))
@@ -102,16 +106,38 @@ final class ConfigCommand extends CommandGroup {
                     NoiseIdentities.admissions(valid.configuration()),
                     found.shares());
             if (!checked.valid()) {
+                if (!result.asJson()) {
+                    // They may be the reason why a file is missing.
+                    notices.stream().filter(Notice::probableMistake).forEach(notice -> say(text(file, notice)));
+                }
                 return refuse(found.faults(), checked);
             }
             result.print(checked, out -> {
                 out.println(file + " is valid: " + summary(valid.configuration()));
                 checked.shares().forEach(out::println);
                 checked.noise().forEach(admission -> out.println(admission.text()));
-                notices.forEach(notice -> out.println(ConfigurationOption.text(file, notice)));
+                notices.forEach(notice -> out.println(text(file, notice)));
                 found.warnings().forEach(one -> out.println("warning: " + one.text() + ". To do: " + one.toDo()));
             });
             return ExitCode.OK.code();
+        }
+
+        private int accept(Path file, ConfigurationReading.OfRelay relay) {
+            List<Finding> notices = relay.notices().stream()
+                    .map(one -> Finding.of("", one.spot(), one.text()))
+                    .toList();
+            result.print(new Result(file.toString(), true, List.of(), notices, List.of(), List.of()), out -> {
+                out.println(file + " is valid: a relay; "
+                        + Text.counted(relay.configuration().validators().size(), "validator node"));
+                relay.notices().forEach(notice -> out.println(text(file, notice)));
+            });
+            return ExitCode.OK.code();
+        }
+
+        private static String text(Path file, Notice notice) {
+            return notice.probableMistake()
+                    ? file + ":" + notice.spot() + ": warning: " + notice.text()
+                    : ConfigurationOption.text(file, notice);
         }
 
         /** People get the failures like those of any command, and scripts the whole result. */

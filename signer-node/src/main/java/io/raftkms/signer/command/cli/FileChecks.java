@@ -11,6 +11,9 @@ import io.raftkms.signer.command.cli.DoctorCommand.Finding;
 import io.raftkms.signer.command.demo.FsyncProbe;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.Configuration;
+import io.raftkms.signer.common.config.ConfigurationFile;
+import io.raftkms.signer.common.config.ConfigurationReading;
+import io.raftkms.signer.common.config.ConfigurationReading.Notice;
 import io.raftkms.signer.common.config.KeySettings;
 import io.raftkms.signer.common.config.ProcessSettings.DiskSettings;
 import io.raftkms.signer.common.key.ConsensusKey;
@@ -61,7 +64,7 @@ final class FileChecks {
     }
 
     List<Finding> findings() {
-        List<Finding> findings = new ArrayList<>();
+        List<Finding> findings = new ArrayList<>(probableMistakes());
         ConfiguredFiles.Findings files = new ConfiguredFiles(configuration, clock).check();
         files.faults().forEach(fault -> findings.add(Finding.fail(subject(fault), fault)));
         files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.text(), warning.toDo())));
@@ -87,6 +90,19 @@ final class FileChecks {
             findings.add(Finding.fail(subject(failure), failure));
         }
         return findings;
+    }
+
+    private List<Finding> probableMistakes() {
+        Path file = configuration.file();
+        List<Notice> notices =
+                ConfigurationFile.read(file) instanceof ConfigurationReading.Valid valid ? valid.notices() : List.of();
+        return notices.stream()
+                .filter(Notice::probableMistake)
+                .map(notice -> Finding.warn(
+                        "configuration",
+                        notice.text(),
+                        "edit line " + notice.spot().line() + " of " + file))
+                .toList();
     }
 
     private static String subject(Failure failure) {

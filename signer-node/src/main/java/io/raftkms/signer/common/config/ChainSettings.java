@@ -31,8 +31,9 @@ public record ChainSettings(
         Optional<CommitSettings> commits,
         boolean rawBytes,
         boolean guessVotes) {
-    static final ValueType<String> CHAIN_ID =
-            ValueTypes.matching("1-50 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,50}");
+    static final ValueType<String> CHAIN_ID = ValueTypes.matching(
+                    "1-50 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,50}")
+            .reporting(Placeholder::reportInName);
 
     static final Key<String> ID = Key.required("id", CHAIN_ID, "The chain id, exactly as in the chain's genesis file.");
     static final Key<KeyFormat> KEY_FORMAT = new Key<>(

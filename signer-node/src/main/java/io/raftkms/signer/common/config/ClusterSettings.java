@@ -323,7 +323,8 @@ public record ClusterSettings(
                                 ? place.refuse(
                                         ConfigurationFault.BAD_VALUE, ValueTypes.quoted(text) + " is no IP address")
                                 : Optional.of(text),
-                        ValueTypes::quoted);
+                        ValueTypes::quoted)
+                .reporting(Placeholder::reportInName);
 
         static final Key<String> NAME = Key.required("name", MEMBER_NAME, "The member's name.");
         static final Key<String> NONCE = Key.required(

@@ -48,6 +48,12 @@ public final class ConfigurationFile {
         return read(given, ConfigurationFile::ofRelay);
     }
 
+    /** Reads the file of a member or of a relay, whichever it is. */
+    public static ConfigurationReading readEither(Path given) {
+        return read(
+                given, (toml, reading) -> toml.contains("relay") ? ofRelay(toml, reading) : ofMember(toml, reading));
+    }
+
     private static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         Path file = given.toAbsolutePath().normalize();
         if (Files.isDirectory(file)) {
@@ -148,7 +154,7 @@ public final class ConfigurationFile {
         if (toml.contains("relay")) {
             return invalid(
                     ConfigurationFault.CONFLICT,
-                    "this is the file of a relay, and only raftkms relay takes it; run other commands on a member");
+                    "this is the file of a relay, and only raftkms relay and raftkms config check take it; run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));

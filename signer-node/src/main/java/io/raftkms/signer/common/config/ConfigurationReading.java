@@ -89,8 +89,13 @@ public sealed interface ConfigurationReading {
      *
      * @param spot the place in the file
      * @param text one or more lines
+     * @param probableMistake whether the value is valid, but almost certainly not what its author meant
      */
-    public record Notice(Spot spot, String text) {}
+    public record Notice(Spot spot, String text, boolean probableMistake) {
+        public Notice(Spot spot, String text) {
+            this(spot, text, false);
+        }
+    }
 
     /** A place in a configuration file; both numbers count from 1. */
     public record Spot(int line, int column) implements Comparable<Spot> {

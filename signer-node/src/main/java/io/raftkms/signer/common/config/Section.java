@@ -256,6 +256,11 @@ final class Section {
             reading.problem(spot, fault, key + " in " + table + ": " + text);
         }
 
+        /** Reports a value that is accepted, but is almost certainly not what its author meant. */
+        void probableMistake(String text) {
+            reading.notices.add(new Notice(spot, key + " in " + table + ": " + text, true));
+        }
+
         /** Reports the problem; there is no value then. */
         <T> Optional<T> refuse(ConfigurationFault fault, String text) {
             problem(fault, text);

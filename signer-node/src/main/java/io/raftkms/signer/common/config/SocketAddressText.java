@@ -49,7 +49,8 @@ public record SocketAddressText(String host, int port) {
     static String refusal(String text, String form, String example) {
         String wanted = "is not " + form + ", as in \"" + example + "\"";
         if (text.chars().anyMatch(Character::isWhitespace)) {
-            return wanted + "; it has a space in it";
+            return wanted + "; it has a space in it"
+                    + Placeholder.inName(text).map("; "::concat).orElse("");
         }
         Matcher numbers =
                 Pattern.compile("(?:.*[/@])?([0-9]+(?:\\.[0-9]*)+)(?::.*)?").matcher(text);
@@ -127,6 +128,9 @@ public record SocketAddressText(String host, int port) {
             }
             if (NAME.matcher(host).matches()) {
                 return Optional.empty();
+            }
+            if (Placeholder.inName(host).isPresent()) {
+                return Placeholder.inName(host);
             }
             String without = host.replace('_', '-');
             if (NAME.matcher(without).matches()) {

@@ -94,6 +94,10 @@ public record ValidatorSettings(
             place.problem(ConfigurationFault.BAD_VALUE, ValueTypes.quoted(text) + " " + ValidatorAddress.refusal(text));
         } else if (address.get() instanceof ValidatorAddress.Unix unix && !SocketPath.fits(unix.path())) {
             place.problem(ConfigurationFault.SOCKET_PATH, SocketPath.tooLong(unix.path()));
+        } else if (address.get() instanceof ValidatorAddress.Unix) {
+            Placeholder.reportInPath(text.substring("unix://".length()), place);
+        } else {
+            Placeholder.reportInName(text, place);
         }
         return address;
     }

@@ -22,6 +22,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.tomlj.TomlArray;
@@ -57,7 +58,8 @@ final class ValueTypes {
                                 .or(() -> place.refuse(
                                         ConfigurationFault.BAD_VALUE,
                                         quoted(text) + " " + SocketAddressText.refusal(text, "host:port", example))),
-                        address -> quoted(address.toString()));
+                        address -> quoted(address.toString()))
+                .reporting(Placeholder::reportInName);
     }
 
     static ValueType<Boolean> bool() {
@@ -180,7 +182,8 @@ final class ValueTypes {
                                 return place.refuse(BAD_VALUE, "not a valid path on this system: " + e.getReason());
                             }
                         },
-                        Path::toString);
+                        Path::toString)
+                .reporting(Placeholder::reportInPath);
     }
 
     /** The path of a file that the member creates. */
@@ -291,10 +294,11 @@ final class ValueTypes {
         return value instanceof TomlTable ? "a table" : "a date or time";
     }
 
-    /** The end of a sentence about a text that is refused: names a character that only looks like the right one. */
+    /** The end of a sentence about a text that is refused: names a character that only looks like the right one, or a placeholder. */
     static String pasted(String text) {
         return PastedCharacter.in(text)
                 .map(character -> "; it has " + character)
+                .or(() -> Placeholder.inName(text).map(sentence -> "; " + sentence))
                 .orElse("");
     }
 
@@ -326,6 +330,20 @@ final class ValueTypes {
                     shown);
         }
 
+        /** The same type, which shows each text that it accepts to a check that may add a notice. */
+        ValueType<T> reporting(BiConsumer<String, Place> check) {
+            return new ValueType<>(
+                    description,
+                    (value, place) -> {
+                        Optional<T> read = reader.read(value, place);
+                        if (read.isPresent() && value instanceof String text) {
+                            check.accept(text, place);
+                        }
+                        return read;
+                    },
+                    show);
+        }
+
         /** An additional step of reading a value. */
         @FunctionalInterface
         interface Narrowing<T, U> {
@@ -335,8 +353,9 @@ final class ValueTypes {
 
     /** The address of an HTTP server that a member calls, with or without TLS. */
     static final class HttpAddress {
-        static final ValueType<URI> TYPE =
-                ValueTypes.secret(1000).then("`http://host:port`, or with `https`", HttpAddress::parse, URI::toString);
+        static final ValueType<URI> TYPE = ValueTypes.secret(1000)
+                .then("`http://host:port`, or with `https`", HttpAddress::parse, URI::toString)
+                .reporting(Placeholder::reportInName);
 
         private static final int HIGHEST_PORT = 65_535;
 
