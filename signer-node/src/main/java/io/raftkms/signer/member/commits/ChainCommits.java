@@ -74,6 +74,8 @@ final class ChainCommits {
     private long next = NOT_BEGUN;
     /** The first height of the row of commits that are compared one by one. */
     private long rowStart;
+    /** Whether commits were left out after an interruption, and have not been searched since. */
+    private boolean skipped;
 
     private String failure = "";
     private long allAnsweredNanos;
@@ -200,7 +202,12 @@ final class ChainCommits {
             keys.values().forEach(WatchedKey::startRow);
             beginRow(Math.max(1, newest));
         } else if (next < newest - MOST_BEHIND) {
-            beginRow(newest - MOST_BEHIND);
+            next = newest - MOST_BEHIND;
+            skipped = true;
+        } else if (skipped && next >= newest - AT_ONCE) {
+            // Only after the comparison: a search raises the mark, and then the commits below it raise no alarm.
+            compareUpTo(newest);
+            beginRow(next);
         }
         for (WatchedKey key : List.copyOf(keys.values())) {
             search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(nanoTime)));
@@ -224,6 +231,7 @@ final class ChainCommits {
     private void beginRow(long height) {
         next = height;
         rowStart = height;
+        skipped = false;
         searches.clear();
     }
 

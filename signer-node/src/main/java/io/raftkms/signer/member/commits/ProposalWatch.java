@@ -2,16 +2,16 @@ package io.raftkms.signer.member.commits;
 
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.signer.common.BoundedCall;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.rpc.ProposalEvents;
 import io.raftkms.signer.common.rpc.ProposalEvents.Proposed;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * On the leader, listens to the nodes of those chains whose votes are guessed. A node that has received a proposal will
  * ask for a prevote for it as soon as its application has accepted the block. A connection that breaks is opened again,
- * and costs nothing but the head start.
+ * at the chain's next address, and costs nothing but the head start. After all addresses have failed, there is a pause.
  */
 public final class ProposalWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalWatch.class);
@@ -29,10 +29,9 @@ public final class ProposalWatch {
     private final Supplier<List<ChainSettings>> configured;
     private final Supplier<List<KeyId>> keys;
     private final ProposalListener listener;
-    private final Map<String, ProposalEvents> open = new ConcurrentSkipListMap<>();
+    private final LongSupplier nanoTime;
+    private final Map<String, Subscription> subscriptions = new HashMap<>();
     private final Map<String, String> troubles = new ConcurrentSkipListMap<>();
-    /** Few members need one, and it has a thread. */
-    private Optional<HttpClient> http = Optional.empty();
 
     /** Receives proposals for which a node will probably ask a key to vote. */
     @FunctionalInterface
@@ -49,6 +48,16 @@ public final class ProposalWatch {
             Supplier<List<ChainSettings>> configured,
             Supplier<List<KeyId>> keys,
             ProposalListener listener) {
+        this(member, configured, keys, listener, System::nanoTime);
+    }
+
+    ProposalWatch(
+            ClusterMember member,
+            Supplier<List<ChainSettings>> configured,
+            Supplier<List<KeyId>> keys,
+            ProposalListener listener,
+            LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
         this.member = member;
         this.configured = configured;
         this.keys = keys;
@@ -57,31 +66,61 @@ public final class ProposalWatch {
 
     /** Opens and closes connections; called again and again by one thread. */
     public void check() {
-        Map<String, URI> wanted = member.leadership().ready()
+        Map<String, List<URI>> wanted = member.leadership().ready()
                 ? configured.get().stream()
                         .filter(chain -> chain.guessVotes() && chain.commits().isPresent())
                         .collect(Collectors.toMap(
                                 ChainSettings::id,
-                                chain -> chain.commits().get().rpc(),
+                                chain -> chain.commits().get().addresses(),
                                 (first, second) -> first))
                 : Map.of();
-        List.copyOf(open.entrySet()).forEach(entry -> {
-            ProposalEvents events = entry.getValue();
-            Optional<String> ended = events.ended();
-            if (ended.isPresent() || !events.base().equals(wanted.get(entry.getKey()))) {
-                events.close();
-                open.remove(entry.getKey());
-                ended.ifPresent(reason -> tell(entry.getKey(), reason));
-            } else if (events.works()) {
-                troubles.remove(entry.getKey());
+        for (Subscription one : List.copyOf(subscriptions.values())) {
+            if (!one.addresses.equals(wanted.get(one.chain))) {
+                one.events.ifPresent(ProposalEvents::close);
+                subscriptions.remove(one.chain);
+                troubles.remove(one.chain);
             }
-        });
-        troubles.keySet().retainAll(wanted.keySet());
-        if (!wanted.isEmpty() && http.isEmpty()) {
-            http = Optional.of(BoundedCall.client().build());
         }
-        wanted.forEach((chain, rpc) -> open.computeIfAbsent(
-                chain, added -> new ProposalEvents(http.orElseThrow(), rpc, proposal -> proposed(chain, proposal))));
+        wanted.forEach((chain, addresses) -> subscriptions
+                .computeIfAbsent(chain, added -> new Subscription(chain, addresses))
+                .check());
+    }
+
+    /** The connection for one chain. */
+    private final class Subscription {
+        private final String chain;
+        private final List<URI> addresses;
+        private final RetryPause retry = new RetryPause(nanoTime);
+        private Optional<ProposalEvents> events = Optional.empty();
+        private int current;
+        private int failedInARow;
+
+        Subscription(String chain, List<URI> addresses) {
+            this.chain = chain;
+            this.addresses = addresses;
+        }
+
+        void check() {
+            events.flatMap(ProposalEvents::ended).ifPresent(this::failed);
+            if (events.filter(ProposalEvents::works).isPresent()) {
+                troubles.remove(chain);
+                failedInARow = 0;
+                retry.reset();
+            } else if (events.isEmpty() && retry.isOver()) {
+                events = Optional.of(
+                        new ProposalEvents(chain, addresses.get(current), proposal -> proposed(chain, proposal)));
+            }
+        }
+
+        private void failed(String reason) {
+            events = Optional.empty();
+            current = (current + 1) % addresses.size();
+            failedInARow++;
+            if (failedInARow % addresses.size() == 0) {
+                retry.failed();
+                tell(chain, reason);
+            }
+        }
     }
 
     /** Lines for the status; none if nothing is wrong. */

@@ -124,6 +124,15 @@ class ChainSignaturesTest {
     }
 
     @Test
+    void singleFailedReadsAreRepeated() throws Exception {
+        signs(height -> true);
+        node.answersOnce("/commit", 500, FakeNode.notYet(NEWEST));
+        node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
+
+        assertThat(search(1)).isEqualTo(new ChainSignatures.Search(at(NEWEST), NEWEST, Optional.empty()));
+    }
+
+    @Test
     void searchEndsWhenItsTimeIsOverAndKeepsWhatItFound() throws Exception {
         signs(height -> {
             nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));

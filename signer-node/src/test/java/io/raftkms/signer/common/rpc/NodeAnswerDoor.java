@@ -14,6 +14,6 @@ public final class NodeAnswerDoor {
         Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).consensusState());
         Refusal.orResult(IOException.class, () -> NodeAnswer.parse(200, body).validators(new HashMap<>()));
         Refusal.orResult(IOException.class, () -> NodeAnswer.parse(500, body));
-        Refusal.orResult(IOException.class, () -> ProposalEvents.proposed(body));
+        Refusal.orResult(IOException.class, () -> ProposalEvents.proposed(ProposalEvents.answer(body)));
     }
 }

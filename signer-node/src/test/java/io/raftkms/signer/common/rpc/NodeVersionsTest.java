@@ -12,6 +12,7 @@ import io.raftkms.protocol.signbytes.Step;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Base64;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +43,18 @@ class NodeVersionsTest {
         assertThat(commit.time()).isBefore(status.time());
         assertThat(new ChainSignatures(new KeyId(chain, validator)).above(HeightRoundStep.ZERO, commit))
                 .contains(new HeightRoundStep(3, 0, Step.PRECOMMIT));
+    }
+
+    /** Of two validators, one was stopped. */
+    @Test
+    void realConsensusStateOfAHaltedChainShowsWhoHasVoted() throws IOException {
+        ConsensusState state =
+                NodeAnswer.parse(200, answer("v0.38", "consensus_state")).consensusState();
+
+        assertThat(state.isIdle()).isFalse();
+        assertThat(state.votesOf("038C0A1F4F7210C6C4454F465054C0FBCE621552"))
+                .containsExactly(new HeightRoundStep(9, 0, Step.PREVOTE));
+        assertThat(state.votesOf("15D26EC6F7F8F4DABA8722BE4AE5569364D006B8")).isEmpty();
     }
 
     private static byte[] answer(String version, String call) throws IOException {

@@ -247,6 +247,65 @@ class CommitWatchTest {
     }
 
     @Test
+    void lastVotesOfTheStoppedSignerFromALaggingNodeRaiseTheMarkButNoAlarm() {
+        member.commitAtOnce();
+        stops = true;
+        lookAt(FIRST);
+        for (long height = FIRST; height < FIRST + 9; height++) {
+            includeVoteOfACopy(height);
+        }
+        lookAt(FIRST + 9);
+
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 8));
+        assertThat(watch.warnings()).isEmpty();
+        assertThat(isPaused()).isFalse();
+    }
+
+    @Test
+    void voteFromAfterTheMoveInIsAnAlarmBeforeTheClusterHasSigned() {
+        member.commitAtOnce();
+        stops = true;
+        lookAt(FIRST);
+        include(precommit(SETTLED, 120));
+        lookAt(SETTLED + 1);
+
+        assertThat(watch.warnings()).singleElement().asString().startsWith("ALARM: ");
+        assertThat(isPaused()).isTrue();
+    }
+
+    @Test
+    void failedSearchIsRepeatedWhileNewCommitsAreCompared() {
+        member.commitAtOnce();
+        includeVoteOfACopy(FIRST + 18);
+        node.fail("/commit");
+        lookAt(FIRST + 20);
+        assertThat(watch.warnings()).singleElement().asString().contains("older blocks have not been searched");
+
+        node.recover();
+        lookAt(FIRST + 21);
+        assertThat(metrics.text()).contains(total("missing", 1));
+        assertThat(mark()).as("within the pause").isEqualTo(HeightRoundStep.endOf(FIRST - 1));
+        assertThat(watch.warnings()).hasSize(1);
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+        lookAt(FIRST + 21);
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 18));
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    @Test
+    void commitsThatWereSkippedAfterAnInterruptionAreSearched() {
+        member.commitAtOnce();
+        lookAt(FIRST);
+        includeVoteOfACopy(FIRST + 1);
+        for (int look = 0; look <= ChainCommits.MOST_BEHIND / ChainCommits.AT_ONCE; look++) {
+            lookAt(FIRST + 150);
+        }
+
+        assertThat(mark()).isEqualTo(HeightRoundStep.endOf(FIRST + 1));
+    }
+
+    @Test
     void votesBelowTheFloorAreNoAlarm() {
         member.commitAtOnce();
         lookAt(FIRST);

@@ -13,9 +13,12 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.ServerWebSocket;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,15 +34,31 @@ class ProposalWatchTest {
     private final List<String> asked = new CopyOnWriteArrayList<>();
     private final List<String> proposed = new CopyOnWriteArrayList<>();
     private volatile String answer = "{\"jsonrpc\":\"2.0\",\"id\":1,\"result\":{}}";
+    private final AtomicLong nanos = new AtomicLong();
+    private final AtomicInteger refused = new AtomicInteger();
+    private volatile String network = CHAIN;
+    private List<String> paths = List.of("/");
     private HttpServer node;
     private ProposalWatch watch;
 
     @BeforeEach
     void start() throws Exception {
         node = vertx.createHttpServer()
+                .webSocketHandshakeHandler(handshake -> {
+                    if (handshake.path().startsWith("/busy")) {
+                        refused.incrementAndGet();
+                        handshake.reject(429);
+                    } else {
+                        handshake.accept();
+                    }
+                })
                 .webSocketHandler(socket -> {
                     sockets.add(socket);
                     socket.textMessageHandler(text -> {
+                        if (text.contains("\"status\"")) {
+                            socket.writeTextMessage(status());
+                            return;
+                        }
                         asked.add(socket.path() + " " + text);
                         socket.writeTextMessage(answer);
                     });
@@ -48,15 +67,13 @@ class ProposalWatchTest {
                 .toCompletionStage()
                 .toCompletableFuture()
                 .get();
-        URI rpc = URI.create("http://127.0.0.1:" + node.actualPort() + "/");
-        List<ChainSettings> chains = List.of(new ChainSettings(
-                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(rpc, false)), false, true));
         watch = new ProposalWatch(
                 member,
-                () -> chains,
+                this::chains,
                 () -> List.of(key),
                 (asking, proposal) -> proposed.add(asking.chainId() + " " + proposal.height() + "/" + proposal.round()
-                        + " " + proposal.blockId().partsTotal()));
+                        + " " + proposal.blockId().partsTotal()),
+                nanos::get);
     }
 
     @AfterEach
@@ -90,6 +107,7 @@ class ProposalWatchTest {
         sockets.get(0).close();
 
         await().until(() -> {
+            nanos.addAndGet(Duration.ofSeconds(1).toNanos());
             watch.check();
             return asked.size() == 2;
         });
@@ -124,6 +142,68 @@ class ProposalWatchTest {
 
         await().until(() -> sockets.get(0).isClosed());
         assertThat(watch.warnings()).isEmpty();
+    }
+
+    @Test
+    void aNodeOfAnotherChainIsNotSubscribedTo() {
+        network = "chain-2";
+        member.lead(1);
+
+        checkUntilWarned();
+
+        assertThat(watch.warnings().get(0)).endsWith("the node is on chain \"chain-2\", not chain-1");
+        assertThat(asked).isEmpty();
+    }
+
+    @Test
+    void aRefusedHandshakeNamesItsStatusAndIsRepeatedAfterAPause() {
+        paths = List.of("/busy");
+        member.lead(1);
+
+        checkUntilWarned();
+        assertThat(watch.warnings().get(0)).endsWith("/websocket was answered with HTTP status 429");
+        await().during(Duration.ofMillis(500)).until(() -> {
+            watch.check();
+            return refused.get() == 1;
+        });
+
+        nanos.addAndGet(Duration.ofSeconds(2).toNanos());
+        watch.check();
+        await().until(() -> refused.get() == 2);
+    }
+
+    @Test
+    void theNextAddressTakesOverWithoutAWarning() {
+        paths = List.of("/busy", "/");
+        member.lead(1);
+
+        await().until(() -> {
+            watch.check();
+            return asked.size() == 1;
+        });
+
+        assertThat(watch.warnings()).isEmpty();
+    }
+
+    private void checkUntilWarned() {
+        await().until(() -> {
+            watch.check();
+            return !watch.warnings().isEmpty();
+        });
+    }
+
+    private List<ChainSettings> chains() {
+        List<URI> addresses = paths.stream()
+                .map(path -> URI.create("http://127.0.0.1:" + node.actualPort() + path))
+                .toList();
+        return List.of(new ChainSettings(
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(addresses, false)), false, true));
+    }
+
+    private String status() {
+        return """
+                {"jsonrpc":"2.0","id":0,"result":{"node_info":{"network":"%s"},
+                "sync_info":{"latest_block_height":"6","latest_block_time":"2024-01-01T00:00:00Z"}}}""".formatted(network);
     }
 
     private static String event(String height, String hash) {
