@@ -9,6 +9,8 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.config.RelayConfiguration;
 import io.raftkms.signer.common.config.SocketAddressText;
 import io.raftkms.signer.common.config.ValidatorSettings;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.ToRelay;
@@ -68,6 +70,10 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
     private static final int ROUND_TRIPS = 8;
     /** The first round trips include the TLS handshake. */
     private static final int LEAST_ROUND_TRIPS = 3;
+
+    private static final String CHOOSE_KEY = "; set key in the [[validator]] of relay.toml to the address of one";
+    private static final String NEW_ID =
+            "; if the chain has a new id, set it in relay.toml, and issue a certificate for it with raftkms cluster relay renew";
 
     private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
 
@@ -212,7 +218,7 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
         return enrolled.isEmpty() ? byMember.stream().findFirst().orElse(List.of()) : List.copyOf(enrolled.values());
     }
 
-    private static LinkId linkOf(ValidatorSettings validator) {
+    static LinkId linkOf(ValidatorSettings validator) {
         return new LinkId(validator.chainId(), validator.address().toString());
     }
 
@@ -282,30 +288,30 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
         return answering().count();
     }
 
-    /** Why a vote that arrived now would not be signed; empty if it would be signed. */
-    synchronized Optional<String> notReady() {
+    /** Why no vote of any chain would be signed now; empty if a member answers that has a leader. */
+    synchronized Optional<Reason> whyNoCluster() {
         if (answering().findAny().isEmpty()) {
-            return Optional.of("no member answers: " + String.join("; ", unreachable()));
+            return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(": " + String.join("; ", unreachable())));
         }
-        if (answering().noneMatch(contact -> contact.said.orElseThrow().hearsLeader())) {
-            return Optional.of("the members that answer have no leader");
-        }
-        return configuration.validators().stream()
-                .flatMap(validator ->
-                        whyNoKey(validator)
-                                .or(() -> Optional.ofNullable(
-                                        fitting(validator).get(0).stopped()))
-                                .stream())
-                .findFirst();
+        return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
+                ? Optional.empty()
+                : Optional.of(ReasonCode.NO_LEADER.because("is heard by the members that answer"));
+    }
+
+    /** Why the members that answer would not sign for a node, as far as its key is the cause. */
+    synchronized Optional<Reason> whyKeyDoesNotSign(ValidatorSettings validator) {
+        return whyNoKey(validator)
+                .or(() -> fitting(validator).stream().findFirst().flatMap(ToRelay.Key::reason));
     }
 
     /** What only the relay can know, one sentence each. */
     synchronized List<String> warnings() {
         return Stream.concat(
                         unreachable().stream().map(one -> "no answer from the member at " + one),
-                        answering().findAny().isEmpty()
-                                ? Stream.empty()
-                                : configuration.validators().stream().flatMap(one -> whyNoKey(one).stream()))
+                        configuration.validators().stream()
+                                .flatMap(one -> whyNoKey(one).stream())
+                                .map(reason -> reason.sentence()
+                                        + (reason.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID)))
                 .distinct()
                 .toList();
     }
@@ -318,17 +324,17 @@ final class KnownMembers implements RelaySignatureService.Members, AutoCloseable
                 .toList();
     }
 
-    private Optional<String> whyNoKey(ValidatorSettings validator) {
+    /** Empty also while no member answers: nothing is known then. */
+    private Optional<Reason> whyNoKey(ValidatorSettings validator) {
         int fitting = fitting(validator).size();
-        String chain = "chain " + validator.chainId();
-        if (fitting == 0) {
-            return Optional.of(
-                    "no member has " + validator.key().map(key -> "key " + key).orElse("a key") + " on " + chain);
+        if (fitting == 1 || answering().findAny().isEmpty()) {
+            return Optional.empty();
         }
-        return fitting == 1
-                ? Optional.empty()
-                : Optional.of(chain + " has " + fitting
-                        + " keys; set key in the [[validator]] of relay.toml to the address of one");
+        String key = validator.key().map(address -> "key " + address).orElse("a key");
+        return Optional.of(
+                fitting == 0
+                        ? ReasonCode.KEY_NOT_CONFIGURED.because(key, validator.chainId())
+                        : ReasonCode.SEVERAL_KEYS.because(validator.chainId(), fitting));
     }
 
     @Override

@@ -8,12 +8,14 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.metrics.MetricFamily.Type;
 import io.raftkms.signer.member.metrics.SignerMetrics;
+import io.raftkms.signer.member.metrics.SignerMetrics.Readings;
 import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -31,6 +33,12 @@ public final class RelayMetrics implements LinkEvents {
                 "validator",
                 "kind",
                 "outcome"),
+        UNSIGNED(
+                Type.COUNTER,
+                "raftkms_relay_unsigned_total",
+                "Requests that were refused or got no answer, by the code of the reason",
+                "chain",
+                "code"),
         SIGNATURE_SECONDS(
                 Type.HISTOGRAM,
                 "raftkms_relay_signature_seconds",
@@ -40,9 +48,24 @@ public final class RelayMetrics implements LinkEvents {
         SECOND_ASKS(
                 Type.COUNTER, "raftkms_relay_second_asks_total", "Requests for which more than one member was asked"),
         READY(Type.GAUGE, "raftkms_relay_ready", "1 if `/readyz` answers 200"),
+        CLUSTER_READY(Type.GAUGE, "raftkms_relay_cluster_ready", "1 if a member that has a leader answers the relay"),
+        CHAIN_NOT_READY(
+                Type.GAUGE,
+                "raftkms_relay_chain_not_ready",
+                "1 for each chain whose votes would not be signed, with the code of the reason",
+                "chain",
+                "code"),
         MEMBERS(Type.GAUGE, "raftkms_relay_members_answering", "Members that answer the relay"),
         LINKS(Type.GAUGE, "raftkms_relay_links", "Links to validator nodes"),
         LINKS_ADMITTED(Type.GAUGE, "raftkms_relay_links_admitted", "Links on which a validator node asks the relay"),
+        LINKS_BY_STATE(
+                Type.GAUGE, "raftkms_relay_links_by_state", "Links to validator nodes in each state", "chain", "state"),
+        LINK_ERRORS(
+                Type.GAUGE,
+                "raftkms_relay_link_errors",
+                "Links without a connection, by the code of their last error",
+                "chain",
+                "code"),
         CERTIFICATE_LEFT(
                 Type.GAUGE,
                 "raftkms_relay_certificate_seconds_left",
@@ -79,6 +102,7 @@ public final class RelayMetrics implements LinkEvents {
 
     private final PrometheusRegistry exposed = new PrometheusRegistry();
     private final Counter requests = counter(Family.REQUESTS);
+    private final Counter unsigned = counter(Family.UNSIGNED);
     private final Counter secondAsks = counter(Family.SECOND_ASKS);
     private final Histogram signatures = Histogram.builder()
             .name(Family.SIGNATURE_SECONDS.metricName)
@@ -100,10 +124,16 @@ public final class RelayMetrics implements LinkEvents {
 
     /** Adds a gauge, whose value is read whenever the metrics are requested. */
     void gauge(Family family, DoubleSupplier value) {
+        gauges(family, readings -> readings.add(value.getAsDouble()));
+    }
+
+    /** As {@link #gauge}, for a family whose series come and go. */
+    void gauges(Family family, Consumer<Readings> source) {
         GaugeWithCallback.builder()
                 .name(family.metricName)
                 .help(family.help)
-                .callback(callback -> callback.call(value.getAsDouble()))
+                .labelNames(family.labels.toArray(String[]::new))
+                .callback(callback -> source.accept(callback::call))
                 .register(exposed);
     }
 
@@ -112,6 +142,11 @@ public final class RelayMetrics implements LinkEvents {
         String kind = SignerMetrics.kind(request);
         requests.labelValues(link.chainId(), link.validator(), kind, SignerMetrics.word(outcome))
                 .inc();
+        for (String rare : SignerMetrics.RARE_KINDS) {
+            requests.initLabelValues(link.chainId(), link.validator(), rare, SignerMetrics.word(Outcome.REFUSED));
+        }
+        why.ifPresent(reason ->
+                unsigned.labelValues(link.chainId(), reason.code().word()).inc());
         if (outcome == Outcome.SIGNED) {
             signatures.labelValues(link.chainId(), kind).observe(took.toNanos() / 1e9);
         }

@@ -18,9 +18,11 @@ import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.admin.AdminServer;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
+import io.raftkms.signer.member.metrics.LinkGauges;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.DecisionLog;
 import io.raftkms.signer.member.signing.LinkSettings;
@@ -33,6 +35,9 @@ import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
 import io.raftkms.signer.relay.KnownMembers.SavedMembers;
 import io.raftkms.signer.relay.RelayMetrics.Family;
 import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -41,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +58,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class RelayProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
-    /** A prevote and a precommit: a whole height is lost. */
-    private static final int LOST = 2;
+    /** Linux has the name here. Asking Java for it can wait for a name server. */
+    private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
 
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
@@ -62,8 +68,12 @@ public final class RelayProcess implements AutoCloseable {
     private final RelayMetrics metrics = new RelayMetrics();
     private final KnownMembers members;
     private final ValidatorLinks links;
+    private final RelayReadiness readiness;
+    private final AlwaysThere watch = new AlwaysThere();
     private Optional<Vertx> http = Optional.empty();
     private int httpPort;
+    /** No other process has this host name and this HTTP port, so they tell the copies of a relay apart. */
+    private volatile String instance = "";
 
     /**
      * Starts a relay and returns at once, also if no member answers yet.
@@ -85,9 +95,10 @@ public final class RelayProcess implements AutoCloseable {
             // Whether raw bytes are signed on a chain is for the leader to say.
             plan.add(LinkSettings.of(validator, new IdentityKeyFile(secrets), LinkMode.ALL, true));
         }
-        RelayProcess relay = new RelayProcess(configuration, tls, plan, version, clock, random);
+        RelayProcess relay = new RelayProcess(configuration, tls, plan, clock, random);
         try {
             relay.listen(configuration, tls.identity(), clock);
+            relay.connect(version, clock);
         } catch (RuntimeException failed) {
             relay.close();
             throw failed;
@@ -101,30 +112,29 @@ public final class RelayProcess implements AutoCloseable {
                     MessageCode.TLS_MISMATCH,
                     configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
                             + ", but a [[validator]] has chain " + chainId,
-                    "correct its chain_id, or make a certificate for all of the relay's chains: raftkms cluster relay"
-                            + " renew --chain-id ID");
+                    "correct its chain_id, or issue a certificate for all of the relay's chains, in the directory that holds the cluster's ca directory: raftkms cluster relay"
+                            + " renew " + identity.name() + " --ca ca --out renewed"
+                            + configuration.validators().stream()
+                                    .map(validator -> " --chain-id " + validator.chainId())
+                                    .distinct()
+                                    .collect(Collectors.joining()));
         }
     }
 
     private RelayProcess(
-            RelayConfiguration configuration,
-            RelayTls tls,
-            List<LinkSettings> plan,
-            String version,
-            Clock clock,
-            SecureRandom random) {
+            RelayConfiguration configuration, RelayTls tls, List<LinkSettings> plan, Clock clock, SecureRandom random) {
         members = new KnownMembers(
                 configuration,
                 new SavedMembers(configuration.home().resolve("members.json"), files),
                 address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
                 timer,
                 System::nanoTime);
-        AlwaysThere watch = new AlwaysThere();
         links = new ValidatorLinks(
                 plan,
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
-                        new RelaySignatureService(members, timer, System::nanoTime, metrics::askedAnother, () -> ""),
+                        new RelaySignatureService(
+                                members, timer, System::nanoTime, metrics::askedAnother, () -> instance),
                         watch,
                         List.of(new DecisionLog(), metrics),
                         clock,
@@ -133,14 +143,28 @@ public final class RelayProcess implements AutoCloseable {
                         chain -> false),
                 random,
                 new Silence());
+        readiness = new RelayReadiness(configuration.validators(), members, links::status);
+    }
+
+    private void connect(String version, Clock clock) {
         links.start();
         members.start(
-                () -> new FromRelay(version, MemberFacts.Link.of(links.status(), clock.instant()), members.warnings()),
+                () -> new FromRelay(
+                        version, MemberFacts.Link.of(links.status(), clock.instant()), members.warnings(), instance),
                 watch::keysChanged);
     }
 
     private void listen(RelayConfiguration configuration, RelayIdentity identity, Clock clock) {
-        metrics.gauge(Family.READY, () -> notReady().isEmpty() ? 1 : 0);
+        metrics.gauge(Family.READY, () -> readiness.whyNotReady().isEmpty() ? 1 : 0);
+        metrics.gauge(Family.CLUSTER_READY, () -> members.whyNoCluster().isEmpty() ? 1 : 0);
+        metrics.gauges(
+                Family.CHAIN_NOT_READY,
+                readings -> readiness
+                        .chains()
+                        .forEach((chain, why) ->
+                                readings.add(1, chain, why.code().word())));
+        metrics.gauges(Family.LINKS_BY_STATE, readings -> LinkGauges.states(links.status(), readings));
+        metrics.gauges(Family.LINK_ERRORS, readings -> LinkGauges.errors(links.status(), readings));
         metrics.gauge(Family.MEMBERS, members::answeringCount);
         metrics.gauge(Family.LINKS, () -> links.status().size());
         metrics.gauge(
@@ -152,11 +176,13 @@ public final class RelayProcess implements AutoCloseable {
                 Family.CERTIFICATE_LEFT,
                 () -> Duration.between(clock.instant(), identity.until()).toSeconds());
         http = Optional.of(AdminServer.vertx());
-        httpPort = AdminServer.ofRelay(http.get(), this::notReady, metrics::text)
+        httpPort = AdminServer.ofRelay(http.get(), () -> readiness.whyNotReady().map(Reason::toString), metrics::text)
                 .listenHttp(configuration.http(), configuration.isHttpChosen(), "http in [relay]");
+        instance = hostName() + ":" + httpPort;
         LOG.info(
-                "relay {} runs; health and metrics: http://{}/readyz",
+                "relay {} runs as instance {}; health and metrics: http://{}/readyz",
                 identity.name(),
+                instance,
                 new SocketAddressText(configuration.http().host(), httpPort));
     }
 
@@ -165,14 +191,12 @@ public final class RelayProcess implements AutoCloseable {
         return httpPort;
     }
 
-    /** Why a vote that arrived now would not be signed; empty if it would be signed. */
-    private Optional<String> notReady() {
-        return members.notReady()
-                .or(() -> links.status().stream()
-                        .filter(link -> link.answers().failures() >= LOST)
-                        .map(link -> "the last votes of " + link.id() + " were not signed: "
-                                + link.answers().last().orElseThrow().reason())
-                        .findFirst());
+    private static String hostName() {
+        try {
+            return Files.readString(HOST_NAME).strip();
+        } catch (IOException notLinux) {
+            return "localhost";
+        }
     }
 
     /** Answers the outstanding requests, then ends. */

@@ -7,6 +7,8 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.common.config.ConfigurationFile;
 import io.raftkms.signer.common.config.ConfigurationReading;
+import io.raftkms.signer.common.config.RelayConfiguration;
+import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.ToRelay;
@@ -21,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a relay learns from the members' answers. */
 class KnownMembersTest {
     private static final String NODE = "tcp://127.0.0.1:26658";
-    private static final ToRelay.Key KEY = new ToRelay.Key("chain-1", "11".repeat(32), true, null);
-    private static final ToRelay.Key OTHER = new ToRelay.Key("chain-1", "22".repeat(32), true, null);
+    private static final ToRelay.Key KEY = new ToRelay.Key("chain-1", "11".repeat(32), true, null, null);
+    private static final ToRelay.Key OTHER = new ToRelay.Key("chain-1", "22".repeat(32), true, null, null);
     private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
 
     @TempDir
@@ -41,6 +44,7 @@ class KnownMembersTest {
     private final ManualScheduler timer = new ManualScheduler();
     private final AtomicLong now = new AtomicLong();
     private final Map<String, Channel> channels = new TreeMap<>();
+    private RelayConfiguration configuration;
     private KnownMembers members;
 
     @Test
@@ -76,7 +80,7 @@ class KnownMembersTest {
         answer("c", 1, said(true, 1, THREE, KEY));
 
         assertThat(order()).containsExactly("c", "b", "a");
-        assertThat(members.notReady()).isEmpty();
+        assertThat(notReady()).isEmpty();
         assertThat(members.warnings()).containsExactly("no answer from the member at a:1 (connection refused)");
 
         members.overtaken(members.inOrder(KEY.id()).get(0));
@@ -101,12 +105,19 @@ class KnownMembersTest {
         start("", "a:1", "b:1", "c:1");
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
         answer("b", 1, said(false, 1, THREE, KEY));
-        answer("a", 1, said(true, 1, THREE, new ToRelay.Key("chain-1", OTHER.publicKey(), false, "not enrolled")));
+        answer(
+                "a",
+                1,
+                said(
+                        true,
+                        1,
+                        THREE,
+                        new ToRelay.Key("chain-1", OTHER.publicKey(), false, "not enrolled", "not_enrolled")));
         timer.tick();
         channels.values().forEach(channel -> channel.asked.completeExceptionally(new IOException("away")));
 
         assertThat(members.publicKey("chain-1", NODE)).contains(KEY.id().publicKey());
-        assertThat(members.notReady()).contains("no member answers: a:1 (away); b:1 (away); c:1 (away)");
+        assertThat(notReady()).contains("no member answers: a:1 (away); b:1 (away); c:1 (away) [members_unreachable]");
     }
 
     @Test
@@ -114,7 +125,8 @@ class KnownMembersTest {
         start("", "a:1");
         answer("a", 1, said(true, 1, THREE, KEY, OTHER));
         assertThat(members.publicKey("chain-1", NODE)).isEmpty();
-        assertThat(members.notReady().orElseThrow()).startsWith("chain chain-1 has 2 keys; set key");
+        assertThat(notReady()).contains("chain chain-1 has 2 keys [several_keys]");
+        assertThat(members.warnings()).singleElement().asString().startsWith("chain chain-1 has 2 keys; set key");
 
         String address = ConsensusAddress.of(OTHER.id().publicKey()).hex().toLowerCase(Locale.ROOT);
         start("key = \"" + address + "\"", "a:1");
@@ -126,10 +138,44 @@ class KnownMembersTest {
     void isNotReadyWhenRevokedOrPaused() throws IOException {
         start("", "a:1");
         answer("a", 1, ToRelay.refusing("a", "relay r is revoked"));
-        assertThat(members.notReady()).contains("no member answers: a:1 (relay r is revoked)");
+        assertThat(notReady()).contains("no member answers: a:1 (relay r is revoked) [members_unreachable]");
 
-        answer("a", 1, said(true, 1, THREE, new ToRelay.Key("chain-1", KEY.publicKey(), true, "it is paused")));
-        assertThat(members.notReady()).contains("it is paused");
+        answer(
+                "a",
+                1,
+                said(true, 1, THREE, new ToRelay.Key("chain-1", KEY.publicKey(), true, "it is paused", "paused")));
+        assertThat(notReady()).contains("it is paused [paused]");
+        assertThat(members.whyNoCluster()).isEmpty();
+    }
+
+    @Test
+    void readsWhyAKeyIsStoppedFromTheSentenceOfAnOlderMember() throws IOException {
+        start("", "a:1");
+        answer(
+                "a",
+                1,
+                said(
+                        true,
+                        1,
+                        THREE,
+                        new ToRelay.Key("chain-1", KEY.publicKey(), false, "key of chain chain-1 is sealed", null)));
+
+        assertThat(notReady()).contains("key of chain chain-1 is sealed [sealed]");
+    }
+
+    @Test
+    void saysWhatANewChainIdNeedsWhenTheMembersNoLongerHaveItsChain() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 1, THREE));
+
+        assertThat(notReady()).contains("no member that answers has a key on chain chain-1 [key_not_configured]");
+        assertThat(members.warnings()).singleElement().asString().contains("relay.toml", "cluster relay renew");
+    }
+
+    private Optional<String> notReady() {
+        return new RelayReadiness(configuration.validators(), members, List::of)
+                .whyNotReady()
+                .map(Reason::toString);
     }
 
     private void start(String more, String... configured) throws IOException {
@@ -137,8 +183,9 @@ class KnownMembersTest {
                 home.resolve("relay.toml"),
                 "[relay]\nmembers = [\"%s\"]\n[[validator]]\nchain_id = \"chain-1\"\naddr = \"%s\"\n%s"
                         .formatted(String.join("\", \"", configured), NODE, more));
+        configuration = ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration();
         members = new KnownMembers(
-                ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration(),
+                configuration,
                 new KnownMembers.SavedMembers(home.resolve("members.json"), Runnable::run),
                 address -> channels.compute(address.host(), (host, before) -> new Channel(host)),
                 timer,

@@ -9,6 +9,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.audit.AuditLine;
 import io.raftkms.signer.member.audit.AuditLine.Anchor;
 import io.raftkms.signer.member.audit.AuditLine.AuditHead;
@@ -25,8 +26,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -267,6 +273,7 @@ public final class AuditCommand extends CommandGroup {
          * @param validator the link that asked; null if only the log knows of the request
          * @param index of the log entry with the request; null if the leader answered from its state
          * @param reserved the reserved payload; null if it was no longer kept
+         * @param askedBy the links and copies of relays that this member refused at that position; empty if the node asked another member
          */
         record Found(
                 long seq,
@@ -279,7 +286,8 @@ public final class AuditCommand extends CommandGroup {
                 long round,
                 String step,
                 Payload asked,
-                Payload reserved) {}
+                Payload reserved,
+                List<String> askedBy) {}
 
         /**
          * @param block upper-case hash, or nil
@@ -308,13 +316,21 @@ public final class AuditCommand extends CommandGroup {
         @Override
         public Integer call() {
             Place place = place();
-            List<Found> found = new ArrayList<>();
+            List<AuditLine> conflicts = new ArrayList<>();
+            Map<List<String>, Set<String>> askers = new HashMap<>();
             try {
                 long unreadable = AuditReader.read(place.directory(), line -> {
                     if (line.kind().equals("conflict")) {
-                        found.add(of(line));
+                        conflicts.add(line);
+                    } else if (line.kind().equals("answer")
+                            && ReasonCode.ofWord(line.fields().path("code").asText()) == ReasonCode.CONFLICT) {
+                        askers.computeIfAbsent(position(line), first -> new TreeSet<>())
+                                .add(asker(line.fields()));
                     }
                 });
+                List<Found> found = conflicts.stream()
+                        .map(line -> of(line, askers.getOrDefault(position(line), Set.of())))
+                        .toList();
                 result.print(
                         new Result(place.directory().toString(), found, unreadable),
                         out -> print(found, unreadable, out));
@@ -324,7 +340,27 @@ public final class AuditCommand extends CommandGroup {
             return ExitCode.OK.code();
         }
 
-        private static Found of(AuditLine line) {
+        private static List<String> position(AuditLine line) {
+            return Stream.of("chain", "height", "round", "step")
+                    .map(name -> line.fields().path(name).asText())
+                    .toList();
+        }
+
+        /** As {@code relay:node at 10.0.0.5 (val-1:26679), node tcp://127.0.0.1:26658}. A relay chooses some of the texts. */
+        private static String asker(JsonNode fields) {
+            String link = fields.path("validator").asText();
+            if (!fields.has("relay_address")) {
+                return link;
+            }
+            String instance = fields.has("relay_instance")
+                    ? " (" + fields.path("relay_instance").asText() + ")"
+                    : "";
+            return (link + " at " + fields.path("relay_address").asText() + instance + ", node "
+                            + fields.path("relay_node").asText())
+                    .replaceAll("\\p{C}", "?");
+        }
+
+        private static Found of(AuditLine line, Set<String> askedBy) {
             JsonNode fields = line.fields();
             return new Found(
                     line.head().seq(),
@@ -337,7 +373,8 @@ public final class AuditCommand extends CommandGroup {
                     fields.path("round").asLong(),
                     fields.path("step").asText(),
                     Payload.of(fields.path("asked")),
-                    Payload.of(fields.path("reserved")));
+                    Payload.of(fields.path("reserved")),
+                    List.copyOf(askedBy));
         }
 
         private static void print(List<Found> conflicts, long unreadable, PrintWriter out) {
@@ -349,6 +386,7 @@ public final class AuditCommand extends CommandGroup {
                         + (one.validator() == null ? "log entry " + one.index() : "validator " + one.validator())
                         + ", h/r/s " + one.height() + "/" + one.round() + "/" + one.step());
                 out.println("  key      " + one.key());
+                one.askedBy().forEach(asker -> out.println("  asked by " + asker));
                 print("asked   ", one.asked(), out);
                 print("reserved", one.reserved(), out);
             }

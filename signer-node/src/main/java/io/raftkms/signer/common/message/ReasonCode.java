@@ -83,18 +83,25 @@ public enum ReasonCode {
             "the leader, %s, runs an older release, which does not sign raw bytes",
             s -> "upgrade all members"),
     RELAY_REVOKED(
-            "the relay is revoked",
+            "the members refuse the relay",
             "%s",
-            s -> "create a relay with another name, with raftkms cluster relay add (docs/relay.md)"),
+            s ->
+                    "if the relay is revoked, create one with another name, with raftkms cluster relay add (docs/relay.md)"),
     RELAY_LACKS_CHAIN(
             "the relay's certificate does not name the chain",
             "the certificate of relay %s does not name chain %s",
             s -> renewing(s.holder(), s.chainId())),
     KEY_NOT_CONFIGURED(
             "the members do not have the relay's key",
-            "the members that answer do not have this key on chain %s",
-            s -> "add the chain and its key to the configuration of every member, then run on each: "
-                    + s.command("reload")),
+            "no member that answers has %s on chain %s",
+            s -> "if the chain has a new id, set it in the relay.toml of " + s.holder()
+                    + " and issue a certificate for it"
+                    + " with raftkms cluster relay renew; otherwise add the chain and its key to every member's"
+                    + " configuration, then run on each: " + s.command("reload")),
+    SEVERAL_KEYS(
+            "the relay does not know which key its node has",
+            "chain %s has %s keys",
+            s -> s.inLinkTable("set key to the address of the node's key")),
 
     // Requests without an answer. The node asks again.
     NO_LEADER(
@@ -107,7 +114,7 @@ public enum ReasonCode {
             s -> "open the leader's peer port to the other members; this tests the ports: " + s.command("doctor")),
     MEMBERS_UNREACHABLE(
             "no member answers the relay",
-            "no member has answered %s",
+            "no member answers%s",
             s -> "start the members, or open their peer ports to " + s.holder()),
     NOT_COMMITTED(
             "the leader cannot commit the request",

@@ -2,11 +2,14 @@ package io.raftkms.signer.member.admin;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.common.config.SocketAddressText;
+import io.raftkms.signer.common.message.OlderReasons;
+import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
-import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import java.time.Duration;
 import java.util.Collection;
@@ -16,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -28,6 +32,7 @@ public final class RelayReports {
 
     private static final int MOST_ENTRIES = 256;
     private static final int LONGEST_TEXT = 500;
+    private static final Pattern INSTANCE = Pattern.compile("[\\w.-]{1,64}:\\d{1,5}");
 
     private RelayReports() {}
 
@@ -36,8 +41,14 @@ public final class RelayReports {
      *
      * @param version of its program
      * @param warnings what needs attention, one sentence each
+     * @param instance its host name and HTTP port, which tell its copies apart; null from older releases
      */
-    public record FromRelay(String version, List<MemberFacts.Link> links, List<String> warnings) {
+    public record FromRelay(String version, List<MemberFacts.Link> links, List<String> warnings, String instance) {
+        /** As an older release reports. */
+        public FromRelay(String version, List<MemberFacts.Link> links, List<String> warnings) {
+            this(version, links, warnings, null);
+        }
+
         /**
          * Reads a report. A relay is not trusted, so this keeps only links of its own chains, and only short texts
          * without control characters.
@@ -60,7 +71,8 @@ public final class RelayReports {
                             .filter(Objects::nonNull)
                             .limit(MOST_ENTRIES)
                             .map(FromRelay::plain)
-                            .toList());
+                            .toList(),
+                    said.instance != null && INSTANCE.matcher(said.instance).matches() ? said.instance : null);
         }
 
         private static MemberFacts.Link plain(MemberFacts.Link link) {
@@ -84,7 +96,8 @@ public final class RelayReports {
                             failures,
                             said.failedMs(),
                             said.refused(),
-                            plain(said.reason())));
+                            plain(said.reason())),
+                    link.reasons().filtered(FromRelay::plain));
         }
 
         private static String plain(String text) {
@@ -118,24 +131,39 @@ public final class RelayReports {
          * @param publicKey lower-case hex
          * @param enrolled whether it is enrolled on the chain and not sealed
          * @param stopped why it signs nothing now; null if it signs
+         * @param stoppedCode the code of that reason; null also from older releases
          */
-        public record Key(String chainId, String publicKey, boolean enrolled, String stopped) {
-            public static Key of(KeyId key, List<LedgerReport.Key> ledger) {
-                String hex = key.publicKey().hex();
-                Optional<LedgerReport.Key> known = ledger.stream()
-                        .filter(one -> one.chainId().equals(key.chainId())
-                                && one.publicKey().equals(hex))
-                        .findFirst();
+        public record Key(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode) {
+            /** @param state empty if the key is not enrolled */
+            public static Key of(KeyId key, Optional<KeyState> state) {
+                Optional<Reason> stopped = whyStopped(state).map(code -> code.because(key.chainId()));
                 return new Key(
                         key.chainId(),
-                        hex,
-                        known.filter(one -> !one.state().equals(LedgerReport.Key.SEALED))
-                                .isPresent(),
-                        known.isEmpty()
-                                ? "key of chain " + key.chainId() + " is not enrolled"
-                                : NotReady.ofState(known.get())
-                                        .map(NotReady::cause)
-                                        .orElse(null));
+                        key.publicKey().hex(),
+                        state.filter(known -> !known.sealed()).isPresent(),
+                        stopped.map(Reason::sentence).orElse(null),
+                        stopped.map(reason -> reason.code().word()).orElse(null));
+            }
+
+            private static Optional<ReasonCode> whyStopped(Optional<KeyState> state) {
+                if (state.isEmpty()) {
+                    return Optional.of(ReasonCode.NOT_ENROLLED);
+                }
+                KeyState key = state.get();
+                // A pause that begins at a later height does not hold anything back yet.
+                return key.sealed()
+                        ? Optional.of(ReasonCode.SEALED)
+                        : key.pause()
+                                .filter(pause -> pause.covers(key.mark().height() + 1))
+                                .map(pause -> ReasonCode.PAUSED);
+            }
+
+            /** Why it signs nothing now; empty if it signs. */
+            public Optional<Reason> reason() {
+                return Optional.ofNullable(stopped)
+                        .map(sentence -> stoppedCode == null
+                                ? OlderReasons.read(sentence)
+                                : new Reason(ReasonCode.ofWord(stoppedCode), sentence, Optional.empty()));
             }
 
             /** @throws IllegalArgumentException if the text is no public key */
@@ -174,6 +202,10 @@ public final class RelayReports {
      * @param address the IP address from which it called
      * @param heardMs time since then
      * @param certificateUntil when its certificate expires, RFC 3339
+     * @param instance its host name and HTTP port, as it states them; null if it or the member runs an older release
+     * @param chains those that its certificate names. An older member passes on only the chains of its links
+     * @param title its name where it stands beside members: {@code relay:NAME}, and {@code relay:NAME@WHERE} in a report
+     *     with several copies of it
      */
     public record Relay(
             String name,
@@ -182,56 +214,119 @@ public final class RelayReports {
             long heardMs,
             String certificateUntil,
             List<MemberFacts.Link> links,
-            List<String> warnings) {
+            List<String> warnings,
+            String instance,
+            List<String> chains,
+            String title) {
+        /** What may tell the copies of a relay apart, the most readable first. */
+        private static final List<Function<Relay, String>> WHERE = List.of(
+                one -> Objects.requireNonNullElse(one.instance, one.address),
+                Relay::address,
+                one -> one.address + "/" + Objects.requireNonNullElse(one.instance, String.join(",", one.nodes())));
+
+        public Relay {
+            if (chains == null && links != null) {
+                chains =
+                        links.stream().map(MemberFacts.Link::chainId).distinct().toList();
+            }
+            title = Objects.requireNonNullElse(title, RelayIdentity.commonName(name));
+        }
+
+        /** As an older member reports it. */
+        public Relay(
+                String name,
+                String address,
+                String version,
+                long heardMs,
+                String certificateUntil,
+                List<MemberFacts.Link> links,
+                List<String> warnings) {
+            this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null);
+        }
+
         /** Whether it was heard in the last seconds; in the JSON too. */
         @JsonProperty("reachable")
         public boolean reachable() {
             return heardMs < SILENT.toMillis();
         }
 
-        /** Its name where it stands beside members. */
-        public String title() {
-            return RelayIdentity.commonName(name);
+        /** The host on which it runs, and usually its nodes too: its name if the relay states it, else its address. */
+        @JsonProperty("host")
+        public String host() {
+            return instance == null ? address : instance.replaceFirst(":\\d+$", "");
         }
 
         /** What tells copies of a relay apart, and stays the same when one restarts. */
         public List<Object> copy() {
-            return List.of(
-                    name,
-                    address,
-                    links.stream().map(MemberFacts.Link::validator).toList());
+            return List.of(name, address, nodes(), Optional.ofNullable(instance));
+        }
+
+        private List<String> nodes() {
+            return links.stream().map(MemberFacts.Link::validator).toList();
         }
 
         /** The same report, when this time has passed since it was heard. */
         public Relay after(long millis) {
-            return new Relay(name, address, version, millis, certificateUntil, links, warnings);
+            return new Relay(
+                    name, address, version, millis, certificateUntil, links, warnings, instance, chains, title);
         }
 
         Relay with(List<MemberFacts.Link> now) {
-            return new Relay(name, address, version, heardMs, certificateUntil, now, warnings);
+            return new Relay(name, address, version, heardMs, certificateUntil, now, warnings, instance, chains, title);
         }
 
-        /**
-         * The newest report on each relay, by name. A silent one is left out if its host now runs a relay of the same
-         * name.
-         */
+        /** The newest report on each copy of each relay, by name. */
         static List<Relay> newest(List<ClusterReport.Member> members) {
-            Collection<Relay> all = members.stream()
+            return distinct(members.stream()
                     .filter(member -> member.facts() != null && member.facts().relays() != null)
                     .flatMap(member -> member.facts().relays().stream())
+                    .toList());
+        }
+
+        /** One report for each copy, each with a title of its own. */
+        static List<Relay> distinct(List<Relay> reports) {
+            Collection<Relay> all = reports.stream()
                     .collect(Collectors.toMap(
                             Relay::copy,
                             Function.identity(),
                             BinaryOperator.minBy(Comparator.comparing(Relay::heardMs))))
                     .values();
-            return all.stream()
-                    .filter(one -> one.reachable() || all.stream().noneMatch(one::isReplacedBy))
-                    .sorted(Comparator.comparing(Relay::name).thenComparing(Relay::address))
+            List<Relay> copies = all.stream()
+                    .filter(one -> all.stream().noneMatch(one::isReplacedBy))
+                    .toList();
+            return copies.stream()
+                    .map(one -> one.among(copies))
+                    .sorted(Comparator.comparing(Relay::name)
+                            .thenComparing(Relay::address)
+                            .thenComparing(Relay::title))
                     .toList();
         }
 
+        /**
+         * A silent relay is replaced by one that has taken its place on its host. An older member passes on the report of
+         * the same copy without its instance.
+         */
         private boolean isReplacedBy(Relay other) {
-            return other.reachable() && other.name.equals(name) && other.address.equals(address);
+            if (!other.name.equals(name) || !other.address.equals(address)) {
+                return false;
+            }
+            boolean sameNodes = other.nodes().equals(nodes());
+            if (reachable() == other.reachable()) {
+                return instance == null && other.instance != null && sameNodes;
+            }
+            return other.reachable()
+                    && (sameNodes || instance == null || other.instance == null || instance.equals(other.instance));
+        }
+
+        private Relay among(List<Relay> all) {
+            List<Relay> copies =
+                    all.stream().filter(one -> one.name.equals(name)).toList();
+            Function<Relay, String> where = WHERE.stream()
+                    .filter(part -> copies.stream().map(part).distinct().count() == copies.size())
+                    .findFirst()
+                    .orElse(WHERE.get(WHERE.size() - 1));
+            String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
+            return new Relay(name, address, version, heardMs, certificateUntil, links, warnings, instance, chains, own);
         }
     }
 }

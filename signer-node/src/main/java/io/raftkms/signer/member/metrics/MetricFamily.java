@@ -28,6 +28,12 @@ public enum MetricFamily {
             "validator",
             "kind",
             "outcome"),
+    UNSIGNED(
+            Type.COUNTER,
+            "raftkms_unsigned_total",
+            "Requests on this member's links that were refused or got no answer, by the code of the reason",
+            "chain",
+            "code"),
     REQUESTS_HELD(Type.GAUGE, "raftkms_requests_held", "Requests that wait for their answer now"),
     REFUSALS(
             Type.COUNTER,
@@ -98,6 +104,12 @@ public enum MetricFamily {
     LINKS(Type.GAUGE, "raftkms_links", "Links to validator nodes"),
     LINKS_ADMITTED(Type.GAUGE, "raftkms_links_admitted", "Links on which a validator node asks this member"),
     LINKS_BY_STATE(Type.GAUGE, "raftkms_links_by_state", "Links to validator nodes in each state", "chain", "state"),
+    LINK_ERRORS(
+            Type.GAUGE,
+            "raftkms_link_errors",
+            "Links without a connection, by the code of their last error",
+            "chain",
+            "code"),
     ENROLLED_KEYS(Type.GAUGE, "raftkms_enrolled_keys", "Enrolled keys"),
     KEY_HEIGHT(
             Type.GAUGE,

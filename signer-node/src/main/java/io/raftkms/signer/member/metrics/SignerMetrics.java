@@ -18,6 +18,7 @@ import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.common.message.Reason;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.metrics.MetricFamily.Series;
 import io.raftkms.signer.member.signing.Guesses;
 import io.raftkms.signer.member.signing.LinkEvents;
@@ -34,12 +35,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -65,6 +68,18 @@ public final class SignerMetrics implements LinkEvents {
         0.00002, 0.0001, 0.0002, 0.0005, 0.001, 0.002, 0.005, 0.01, 0.02, 0.05, 0.1, 0.5, 5
     };
 
+    /**
+     * One refusal of these raises an alert. Prometheus sees no increase in the first value of a new series, so their
+     * counters exist as soon as their link or their chain does.
+     */
+    public static final List<String> RARE_KINDS = List.of("proposal", "raw");
+
+    private static final List<ReasonCode> RARE_CODES = List.of(ReasonCode.CONFLICT, ReasonCode.WRONG_CHAIN);
+
+    /** Chain and validator of each link that has had a request. */
+    private final Set<List<String>> seen = ConcurrentHashMap.newKeySet();
+
+    private volatile Supplier<List<String>> chains = List::of;
     private final Map<Series, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<MetricFamily, Consumer<Readings>> changing = new ConcurrentHashMap<>();
     private final PrometheusRegistry exposed = new PrometheusRegistry();
@@ -182,6 +197,13 @@ public final class SignerMetrics implements LinkEvents {
         String kind = kind(request);
         counter(MetricFamily.REQUESTS.series(chain, link.validator(), kind, word(outcome)))
                 .inc();
+        if (seen.add(List.of(chain, link.validator()))) {
+            RARE_KINDS.forEach(rare ->
+                    counter(MetricFamily.REQUESTS.series(chain, link.validator(), rare, word(Outcome.REFUSED))));
+        }
+        why.ifPresent(reason -> counter(
+                        MetricFamily.UNSIGNED.series(chain, reason.code().word()))
+                .inc());
         if (link.isForAnotherChain(request)) {
             counter(MetricFamily.WRONG_CHAIN.series()).inc();
         }
@@ -233,11 +255,11 @@ public final class SignerMetrics implements LinkEvents {
 
     /** What became of the guesses that this member has made since its start, by chain. */
     public Map<String, Map<Guesses.Result, Long>> guesses() {
-        List<String> chains = metrics.keySet().stream()
+        List<String> guessed = metrics.keySet().stream()
                 .filter(series -> series.family() == MetricFamily.GUESSES)
                 .map(series -> series.values().get(0))
                 .toList();
-        return chains.stream()
+        return guessed.stream()
                 .collect(Collectors.toMap(
                         Function.identity(),
                         chain -> Arrays.stream(Guesses.Result.values())
@@ -280,7 +302,15 @@ public final class SignerMetrics implements LinkEvents {
         void add(double value, String... labels);
     }
 
+    /** Names the chains of the configuration, which a reload changes. */
+    public void chains(Supplier<List<String>> configured) {
+        chains = configured;
+    }
+
     public String text() {
+        for (String chain : chains.get()) {
+            RARE_CODES.forEach(code -> counter(MetricFamily.UNSIGNED.series(chain, code.word())));
+        }
         return text(exposed);
     }
 

@@ -14,6 +14,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.OwnProgram;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.audit.AuditLog;
+import io.raftkms.signer.member.metrics.LinkGauges;
 import io.raftkms.signer.member.metrics.MetricFamily;
 import io.raftkms.signer.member.metrics.SignerMetrics;
 import io.raftkms.signer.member.signing.LinkStatus;
@@ -21,7 +22,6 @@ import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +33,6 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 /**
  * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
@@ -135,6 +134,7 @@ final class MemberGauges {
      * @param keys keys of this member's configuration; a reload changes them
      */
     void ofKeys(ClusterMember member, Supplier<List<KeyId>> keys) {
+        metrics.chains(() -> keys.get().stream().map(KeyId::chainId).toList());
         Map<MetricFamily, ToLongFunction<KeyState>> ofKey = Map.of(
                 MetricFamily.KEY_ENROLLED, state -> 1,
                 MetricFamily.KEY_PAUSED, state -> state.pause().isPresent() ? 1 : 0,
@@ -182,16 +182,8 @@ final class MemberGauges {
                 () -> links.get().stream()
                         .filter(link -> link.state() == LinkState.ADMITTED)
                         .count());
-        metrics.gauges(MetricFamily.LINKS_BY_STATE, readings -> {
-            Map<String, List<LinkState>> states = links.get().stream()
-                    .collect(Collectors.groupingBy(
-                            link -> link.id().chainId(), Collectors.mapping(LinkStatus::state, Collectors.toList())));
-            states.forEach((chain, now) -> {
-                for (LinkState state : LinkState.values()) {
-                    readings.add(Collections.frequency(now, state), chain, state.text());
-                }
-            });
-        });
+        metrics.gauges(MetricFamily.LINKS_BY_STATE, readings -> LinkGauges.states(links.get(), readings));
+        metrics.gauges(MetricFamily.LINK_ERRORS, readings -> LinkGauges.errors(links.get(), readings));
     }
 
     /**

@@ -3,13 +3,13 @@ package io.raftkms.signer.member.node;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
-import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.admin.RelayReports.ToRelay;
@@ -36,8 +36,9 @@ final class RelayCalls {
     /**
      * For the reports of all copies of one relay; beyond it, the copy that was heard longest ago is forgotten. Members
      * pass reports on with their own facts, and a relay must not be able to make those too long for a message.
+     * One report of 200 links fits, even if all of them have failed.
      */
-    private static final int MOST_BYTES = 128 * 1024;
+    private static final int MOST_BYTES = 256 * 1024;
 
     /** @param bytes length of the report as JSON */
     private record Heard(Relay relay, int bytes, long atNanos) {}
@@ -88,7 +89,7 @@ final class RelayCalls {
         }
         GroupConfiguration group = member.group();
         Leadership leadership = member.leadership();
-        List<LedgerReport.Key> ledger = LedgerReport.keys(member.ledger());
+        LedgerState ledger = member.ledger();
         return new ToRelay(
                 self,
                 null,
@@ -103,7 +104,7 @@ final class RelayCalls {
                         .toList(),
                 shownKeys.get().stream()
                         .filter(key -> relay.chains().contains(key.chainId()))
-                        .map(key -> ToRelay.Key.of(key, ledger))
+                        .map(key -> ToRelay.Key.of(key, ledger.key(key)))
                         .toList());
     }
 
@@ -123,7 +124,10 @@ final class RelayCalls {
                 0,
                 identity.until().toString(),
                 said.links(),
-                warnings);
+                warnings,
+                said.instance(),
+                identity.chains(),
+                null);
         heard.remove(relay.copy());
         heard.put(relay.copy(), new Heard(relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
         List<Heard> copies = heard.values().stream()

@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.signing;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -14,13 +15,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
  * What is wrong on one link, as members and relays report it. The JSON form is final: fields may be added, but never
- * changed or removed.
+ * changed or removed. Fields that are null are left out.
  *
  * @param errorCode the code of the link's last error; null if nothing is wrong with its connection
  * @param last the latest vote, proposal or request for the public key that got no signature; null if a vote or proposal
@@ -28,6 +31,7 @@ import java.util.regex.Pattern;
  * @param proposal the latest proposal, if it got no signature, even if votes were signed since; otherwise null
  * @param rawBytes the latest request for raw bytes, if it got no signature; otherwise null
  */
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Unsigned rawBytes) {
     public static final LinkReasons NONE = new LinkReasons(null, null, null, null);
 
@@ -67,6 +71,7 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
      * @param onlyNil whether the node keeps voting for nil, so that its requests do not confirm a mark
      * @param otherChain the chain that it named; null if that is the chain of the link, or no plain chain id
      */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Unsigned(
             String code,
             String sentence,
@@ -156,6 +161,29 @@ public record LinkReasons(String errorCode, Unsigned last, Unsigned proposal, Un
     /** Why the link's last connection or dial attempt ended; empty if nothing is wrong with its connection. */
     public Optional<ReasonCode> error() {
         return Optional.ofNullable(errorCode).map(ReasonCode::ofWord);
+    }
+
+    /** The same, with each text passed through a filter: for the report of a relay, which is not trusted. */
+    public LinkReasons filtered(UnaryOperator<String> plain) {
+        UnaryOperator<Unsigned> request = said -> said == null
+                ? null
+                : new Unsigned(
+                        said.reasonCode().word(),
+                        plain.apply(Objects.requireNonNullElse(
+                                said.sentence(), said.reasonCode().summary())),
+                        said.requestKind().word(),
+                        said.refused(),
+                        said.inRow(),
+                        Math.max(0, said.agoMs()),
+                        plain.apply(said.asked()),
+                        plain.apply(said.mark()),
+                        said.onlyNil(),
+                        said.otherChain());
+        return new LinkReasons(
+                error().map(ReasonCode::word).orElse(null),
+                request.apply(last),
+                request.apply(proposal),
+                request.apply(rawBytes));
     }
 
     /** The same, without the requests, once the cause of their failure has ended. */

@@ -150,7 +150,7 @@ public final class RelaySignatureService implements SignatureService {
         private Member first;
         private boolean several;
         private Optional<Refused> byLedger = Optional.empty();
-        private Reason lastReason = ReasonCode.MEMBERS_UNREACHABLE.because("in time");
+        private Reason lastReason = ReasonCode.MEMBERS_UNREACHABLE.because(" in time");
         private Future<?> next = CompletableFuture.completedFuture(null);
 
         OpenRequest(LeaderRequest request, long receivedNanos) {
@@ -205,7 +205,7 @@ public final class RelaySignatureService implements SignatureService {
         private SignatureResult resultOf(byte[] reply, Throwable failure) {
             try {
                 return failure != null
-                        ? new Unanswered(ReasonCode.MEMBERS_UNREACHABLE.because("(" + PlainCause.of(failure) + ")"))
+                        ? new Unanswered(ReasonCode.MEMBERS_UNREACHABLE.because(": " + PlainCause.of(failure)))
                         : received.verified(request, ForwardCodec.decodeResult(reply));
             } catch (ForwardFormatException e) {
                 return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because(e.getMessage()));

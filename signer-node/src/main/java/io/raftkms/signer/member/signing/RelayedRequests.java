@@ -110,7 +110,9 @@ public final class RelayedRequests {
         if (!relay.chains().contains(key.chainId())) {
             return Optional.of(ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), key.chainId()));
         }
-        return hasKey.test(key) ? Optional.empty() : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because(key.chainId()));
+        return hasKey.test(key)
+                ? Optional.empty()
+                : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because("this key", key.chainId()));
     }
 
     /** @param awaited false if the relay has its answer from another member, or has ended */

@@ -36,6 +36,11 @@ final class MetricsPage {
                 with a name that begins with `raftkms`. To see all of this run, start
                 [a trial in containers](docker.md#a-trial-with-monitoring).
 
+                An alert about signing has the label `chain`, and no chain raises an alert about the whole cluster.
+                A chain is expected to sign while a member has it in its configuration, and its key is enrolled and
+                not sealed. A key that is paused and has not signed here yet is being prepared. The rules record the
+                chains that are expected to sign as `raftkms:chain_in_use`.
+
                 ## List
 
                 | metric | type | labels | meaning |
@@ -70,6 +75,7 @@ final class MetricsPage {
                 | `address` | address of a consensus key, in hexadecimal |
                 | `kind` | `proposal`, `prevote`, `precommit`, `public_key`, `ping`, `raw` |
                 | `runtime` | `native`, `jvm` |
+                | `code` | the [code of a reason](reasons.md) |
                 """);
         row(page, "`outcome`", words(Outcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));

@@ -7,7 +7,9 @@ import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
+import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.admin.RelayReports.ToRelay;
@@ -44,7 +46,11 @@ class RelayCallsTest {
         assertThat(said.voters()).containsExactly("a:26671", "b:26671", "c:26671");
         assertThat(said.keys())
                 .containsExactly(new ToRelay.Key(
-                        "chain-1", ALLOWED.publicKey().hex(), false, "key of chain chain-1 is not enrolled"));
+                        "chain-1",
+                        ALLOWED.publicKey().hex(),
+                        false,
+                        "key is not enrolled on chain chain-1",
+                        "not_enrolled"));
     }
 
     @Test
@@ -65,8 +71,37 @@ class RelayCallsTest {
             call("stolen", "10.0.1." + copy, 365, Collections.nCopies(100, "x".repeat(500)));
         }
 
-        assertThat(AdminJson.bytes(calls.relays()).length).isLessThan(200_000);
+        assertThat(AdminJson.bytes(calls.relays()).length).isLessThan(300_000);
         assertThat(calls.relays()).extracting(Relay::address).contains("10.0.0.5", "10.0.1.49");
+    }
+
+    @Test
+    void keepsTheReportOfARelayOnWhichTwoHundredChainsAreRefused() {
+        String why =
+                "the chain has not confirmed the high-water mark yet: asked 20000001/0/prevote, last height 20000000";
+        MemberFacts.Link link = new MemberFacts.Link(
+                "chain-1",
+                "tcp://127.0.0.1:26658",
+                "admitted",
+                9,
+                9,
+                "20000001/0/prevote",
+                null,
+                0.1,
+                new MemberFacts.Answers(null, 0, 2, 5L, true, why));
+        RelayIdentity identity =
+                new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)));
+
+        calls.answer(
+                new RelayCaller(identity, "10.0.0.5"),
+                AdminJson.bytes(new FromRelay("1", Collections.nCopies(200, link), List.of(), "val-1:26679")));
+
+        assertThat(calls.relays()).singleElement().satisfies(relay -> {
+            assertThat(relay.links()).hasSize(200);
+            assertThat(relay.links().get(0).reasons().last().reasonCode()).isEqualTo(ReasonCode.UNCONFIRMED);
+            assertThat(relay.host()).isEqualTo("val-1");
+            assertThat(relay.chains()).containsExactly("chain-1", "chain-2");
+        });
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {

@@ -131,8 +131,8 @@ class RelaySignatureServiceTest {
     @Test
     void refusalsByAMajorityOfMembersAreNotFinalWhileAnotherAnswers() {
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
-        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
+        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
+        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
         third.answer(signed(5));
 
         assertThat(result).isCompletedWithValue(signed(5));
@@ -143,13 +143,14 @@ class RelaySignatureServiceTest {
         second.answers = false;
         third.answers = false;
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
+        leader.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
         now.addAndGet(HoldLimits.HOLD.toNanos());
         timer.tick();
 
         assertThat(result)
-                .isCompletedWithValue(new Unanswered(
-                        ReasonCode.KEY_NOT_CONFIGURED.because("chain-1").heldFor(HoldLimits.HOLD)));
+                .isCompletedWithValue(new Unanswered(ReasonCode.KEY_NOT_CONFIGURED
+                        .because("this key", "chain-1")
+                        .heldFor(HoldLimits.HOLD)));
     }
 
     @Test
@@ -157,7 +158,7 @@ class RelaySignatureServiceTest {
         third.answers = false;
         CompletableFuture<SignatureResult> result = ask();
         leader.answer(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));
-        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("chain-1")));
+        second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
 
         assertThat(result)
                 .isCompletedWithValue(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));

@@ -77,7 +77,7 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
         assertRefused(ask("node", "other-chain", KEY), ReasonCode.RELAY_LACKS_CHAIN.because("node", CHAIN));
         assertRefused(
                 ask("node", CHAIN, ConsensusPublicKey.ofHex("22".repeat(32))),
-                ReasonCode.KEY_NOT_CONFIGURED.because(CHAIN));
+                ReasonCode.KEY_NOT_CONFIGURED.because("this key", CHAIN));
         byte[] garbage = requests.sign(relay("node", CHAIN), new byte[] {1, 2}, HoldLimits.HOLD)
                 .get();
 
