@@ -19,6 +19,7 @@ import io.raftkms.consensus.memory.HelloExchange;
 import io.raftkms.consensus.memory.HelloExchange.HelloOutcome;
 import io.raftkms.consensus.memory.HelloRule.MembershipRole;
 import io.raftkms.consensus.memory.PeersFile.PeersStore;
+import io.raftkms.consensus.memory.RestoreMark;
 import io.raftkms.consensus.memory.StartChecks;
 import io.raftkms.consensus.memory.StartChecks.MemberStore;
 import io.raftkms.consensus.ratis.DivisionView.LeaderContact;
@@ -193,8 +194,12 @@ public final class RatisClusterMember implements ClusterMember {
         ExecutorService greetings = DaemonThreads.pool("hello-" + name, 1);
         opened.add(greetings::shutdown);
 
+        DataDirectory data = new DataDirectory(settings.dataDirectory());
+        if (isAlone()) {
+            new RestoreMark(data).setIfRestored();
+        }
         store = opened.add(new StartChecks(
-                        new DataDirectory(settings.dataDirectory()),
+                        data,
                         settings.clusterId(),
                         settings.self(),
                         layout.directoryName(),
@@ -357,6 +362,12 @@ public final class RatisClusterMember implements ClusterMember {
 
     @Override
     public CompletableFuture<Submission> submit(Command command) {
+        return command instanceof Command.Lower
+                ? beforeHandover.get().thenComposeAsync(ready -> submitNow(command), calls)
+                : submitNow(command);
+    }
+
+    private CompletableFuture<Submission> submitNow(Command command) {
         return raft().map(running -> running.submission.submit(command))
                 .orElseGet(() -> CompletableFuture.completedFuture(NOT_RUNNING));
     }

@@ -58,6 +58,11 @@ public record DataDirectory(Path root) {
         return root.resolve("watermark");
     }
 
+    /** Exists from the first start after a restore until the ledger distrusts its marks: see {@link RestoreMark}. */
+    public Path restored() {
+        return root.resolve("restored");
+    }
+
     /** The last guesses from which this member has signed. */
     public Path guesses() {
         return root.resolve("guesses");

@@ -148,11 +148,6 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
             return of(keys, now);
         }
 
-        /** Whether the key has signed here. */
-        public boolean has(KeyId id) {
-            return of(id).isPresent();
-        }
-
         /** Whether any key has signed on the chain. */
         public boolean hasSignedOn(String chainId) {
             return keys.stream().anyMatch(key -> key.chainId().equals(chainId));

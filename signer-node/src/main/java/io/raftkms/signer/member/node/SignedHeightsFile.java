@@ -2,7 +2,10 @@ package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.memory.DataDirectory;
+import io.raftkms.consensus.memory.RestoreMark;
+import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -25,9 +28,10 @@ import org.slf4j.LoggerFactory;
  * Keeps {@link SignedHeights} beside the configuration of a single member. In a larger cluster, the other members know
  * a member that has lost its data.
  *
- * <p>A backup of the whole home restores that file too. But a restored file has another inode or time than the original,
- * so the member notices that it runs from a copy. It cannot know how old that is, so it believes its marks only once the
- * chain has confirmed them. A snapshot of a disk keeps inodes and times, and goes unnoticed.
+ * <p>A backup of the whole home restores that file too. The member notices in two ways that it runs from a copy: {@link
+ * RestoreMark} finds a restore that kept the times of the files, and the inode and time of {@code identity.json} show one
+ * that did not. The member cannot know how old the copy is, so it believes its marks only once the chain has confirmed
+ * them. A snapshot of a disk keeps inodes and times, and goes unnoticed.
  */
 final class SignedHeightsFile {
     private static final Logger LOG = LoggerFactory.getLogger(SignedHeightsFile.class);
@@ -36,6 +40,10 @@ final class SignedHeightsFile {
     private final ClusterMember member;
     private final Path home;
     private final Optional<String> original;
+    private final RestoreMark restored;
+    /** True from a start on a copy until the ledger has no mark left that it believes. */
+    private volatile boolean copy;
+
     private volatile Optional<SignedHeights> written;
     private volatile String failure;
 
@@ -44,13 +52,16 @@ final class SignedHeightsFile {
         this.member = member;
         this.home = home;
         this.written = read(home);
-        this.original = originalOf(home);
+        DataDirectory data = new DataDirectory(home.resolve("data"));
+        this.original = originalOf(data.identity());
+        this.restored = new RestoreMark(data);
+        Optional<String> recorded = written.map(SignedHeights::original);
+        this.copy = restored.isSet() || (recorded.isPresent() && original.isPresent() && !recorded.equals(original));
     }
 
     /** The identity is written once, when the home is made. A new owner or mode changes neither of the two values. */
-    private static Optional<String> originalOf(Path home) {
+    private static Optional<String> originalOf(Path identity) {
         try {
-            Path identity = new DataDirectory(home.resolve("data")).identity();
             return Optional.of(Files.getAttribute(identity, "unix:ino") + " "
                     + Files.getLastModifiedTime(identity).to(TimeUnit.MICROSECONDS));
         } catch (IOException e) {
@@ -58,14 +69,18 @@ final class SignedHeightsFile {
         }
     }
 
-    /** Whether the home is a copy, and the key's mark is not in doubt yet. */
+    /**
+     * Whether the home is a copy, and the ledger would still sign above the key's mark. It does that for some unconfirmed
+     * marks too, such as that of a new chain; before version 4 no command ends that.
+     */
     private boolean isBelievedFromACopy(KeyState state) {
-        return written.filter(file -> file.original() != null && file.has(state.key()))
-                        .flatMap(file -> original.filter(now -> !now.equals(file.original())))
-                        .isPresent()
-                && !state.sealed()
-                && state.doubt().isEmpty()
-                && member.ledger().version() >= KnownVersions.firstWithUnconfirmedMarks();
+        LedgerState ledger = member.ledger();
+        if (!copy || state.sealed() || ledger.version() < KnownVersions.firstWithUnconfirmedMarks()) {
+            return false;
+        }
+        return state.doubt()
+                .map(doubt -> ledger.hasConfirmations() && doubt.trust() != Doubt.Trust.NONE)
+                .orElse(true);
     }
 
     private static Optional<SignedHeights> read(Path home) {
@@ -77,7 +92,8 @@ final class SignedHeightsFile {
     }
 
     /**
-     * Whether {@code data/} may be an older copy: then the key signs nothing until its mark is raised.
+     * Whether {@code data/} may be an older copy, and the ledger does not know yet. Until it does, the key signs nothing, and
+     * its mark must not be handed to anybody.
      */
     boolean isAheadOfLedger(KeyId key) {
         Optional<KeyState> state = member.ledger().key(key);
@@ -117,7 +133,6 @@ final class SignedHeightsFile {
                 state.key(), new Enrolment.Floor(HeightRoundStep.endOf(height.getAsLong()), Optional.empty())));
     }
 
-    /** A raise puts the mark in doubt, however small it is. */
     private void doubtIfCopied(KeyState state) {
         if (!isBelievedFromACopy(state)) {
             return;
@@ -127,6 +142,11 @@ final class SignedHeightsFile {
                         + " again once the chain has confirmed where it is",
                 state.key().chainId(),
                 state.mark());
+        if (member.ledger().hasConfirmations()) {
+            member.submit(new Command.Distrust(state.key()));
+            return;
+        }
+        // In an older ledger only a raise makes a mark unconfirmed, however small it is.
         HeightRoundStep end = HeightRoundStep.endOf(state.mark().height());
         HeightRoundStep above = end.equals(state.mark()) ? HeightRoundStep.endOf(end.height() + 1) : end;
         member.submit(new Command.Raise(state.key(), new Enrolment.Floor(above, Optional.empty())));
@@ -142,12 +162,18 @@ final class SignedHeightsFile {
             for (KeyState state : member.ledger().keys()) {
                 raise(state);
             }
+            // Only a ready leader has applied its whole log.
+            boolean complete = member.leadership().ready();
+            List<KeyState> keys = member.ledger().keys();
+            // A copy becomes the original only when the ledger itself remembers the doubt.
+            if (copy && complete && keys.stream().noneMatch(this::isBelievedFromACopy)) {
+                copy = false;
+                restored.clear();
+            }
             SignedHeights before = written.isPresent() ? written.get() : SignedHeights.in(home);
             written = Optional.of(before);
-            List<KeyState> keys = member.ledger().keys();
             SignedHeights next = before.with(keys).orElse(before);
-            // A copy becomes the original only when the ledger itself remembers the doubt.
-            if (!next.keys().isEmpty() && original.isPresent() && keys.stream().noneMatch(this::isBelievedFromACopy)) {
+            if (!copy && original.isPresent() && !(keys.isEmpty() && next.keys().isEmpty())) {
                 next = next.withOriginal(original.get());
             }
             if (!next.equals(before)) {

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
@@ -83,6 +85,48 @@ class SignedHeightsFileTest {
         assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())
                 .isEqualTo(Doubt.Trust.NONE);
         assertThat(restored.isAheadOfLedger(KEY)).isFalse();
+    }
+
+    @Test
+    void aRestoreInPlaceMakesTheMarkUnconfirmedWithoutMovingItEvenAfterACrash() throws Exception {
+        DataDirectory data = new DataDirectory(Files.createDirectory(home.resolve("data")));
+        FakeMember member = signedUpTo(1000);
+        member.commitAtOnce();
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithConfirmations()));
+        Files.createFile(data.restored());
+
+        new SignedHeightsFile(member, home).check();
+        SignedHeightsFile afterCrash = new SignedHeightsFile(member, home);
+        assertThat(afterCrash.isAheadOfLedger(KEY)).as("it has not led yet").isTrue();
+        member.lead(1);
+        afterCrash.check();
+
+        KeyState state = member.ledger().key(KEY).orElseThrow();
+        assertThat(state.doubt().orElseThrow().trust()).isEqualTo(Doubt.Trust.NONE);
+        assertThat(state.mark()).isEqualTo(HeightRoundStep.endOf(1000));
+        assertThat(afterCrash.isAheadOfLedger(KEY)).isFalse();
+        assertThat(data.restored()).doesNotExist();
+    }
+
+    /** The key may have signed the first blocks since the backup. */
+    @Test
+    void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain() throws Exception {
+        Path identity =
+                Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
+        FakeMember member = new FakeMember();
+        member.lead(1);
+        member.commitAtOnce();
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithConfirmations()));
+        member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        new SignedHeightsFile(member, home).check();
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())
+                .isEqualTo(Doubt.Trust.WAITING_CHAIN);
+
+        Files.move(Files.copy(identity, home.resolve("copy")), identity, StandardCopyOption.REPLACE_EXISTING);
+        new SignedHeightsFile(member, home).check();
+
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())
+                .isEqualTo(Doubt.Trust.NONE);
     }
 
     @Test
