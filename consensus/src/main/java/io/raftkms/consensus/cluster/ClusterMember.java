@@ -122,7 +122,10 @@ public interface ClusterMember extends AutoCloseable {
         return Set.of();
     }
 
-    /** Runs this before each planned end of this member's leadership, which begins when the result is complete. */
+    /**
+     * Runs this before each planned end of this member's leadership, and before each lowering of a mark, since open guesses
+     * would outlive both. They begin when the result is complete.
+     */
     default void beforeHandover(Supplier<CompletableFuture<Void>> preparation) {}
 
     /**

@@ -22,9 +22,12 @@ import org.slf4j.LoggerFactory;
  * signature leaves. So after a crash, it proves that nothing was signed from a later guess of the same run, if this disk
  * was neither restored nor copied. The file exists only on members that guess, and can be lost: then nothing is proven.
  *
+ * <p>It also has the last guess that was made. A backup from before a guess lacks its signature too, and this number tells
+ * such a backup from the record of a run that never signed the guess.
+ *
  * <pre>
  *   header: magic 8 "RKMSGUES", format 4, zeros 48, CRC-32C 4
- *   for each key: SHA-256 of chain id and public key 32, run 8, number 8, zeros 12, CRC-32C 4
+ *   for each key: SHA-256 of chain id and public key 32, run 8, number signed 8, number made 8, zeros 4, CRC-32C 4
  * </pre>
  */
 public final class SignedGuesses implements AutoCloseable {
@@ -38,23 +41,39 @@ public final class SignedGuesses implements AutoCloseable {
     /** By the name of the key, in the order of the file. */
     private final Map<ByteBuffer, Last> last = new LinkedHashMap<>();
 
+    /** What earlier runs have left. */
+    private final Map<ByteBuffer, Last> atStart;
+
     private Optional<RandomAccessFile> file = Optional.empty();
 
-    /** @param number of the guess; 0 before the first signature of the run */
-    record Last(long run, long number) {}
+    /**
+     * @param number of the last guess that may be signed; 0 before the first signature of the run
+     * @param made the number of the last guess that was made; 0 in the files of older releases
+     */
+    record Last(long run, long number, long made) {
+        boolean isBefore(Guess guess) {
+            return run == guess.run() && number < guess.number();
+        }
+    }
 
     /** Reads the file, if there is one. */
     public SignedGuesses(DataDirectory directory) {
         path = directory.guesses();
+        atStart = read(path);
+        last.putAll(atStart);
+    }
+
+    private static Map<ByteBuffer, Last> read(Path path) {
         try {
-            last.putAll(decode(Files.readAllBytes(path)));
+            return decode(Files.readAllBytes(path));
         } catch (NoSuchFileException first) {
-            return;
+            return Map.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
                     "{} cannot be read, so raftkms state free has no proof for earlier guesses: {}",
                     path,
                     e.getMessage());
+            return Map.of();
         }
     }
 
@@ -71,28 +90,43 @@ public final class SignedGuesses implements AutoCloseable {
             }
             byte[] name = new byte[32];
             slot.get(name);
-            found.put(ByteBuffer.wrap(name), new Last(slot.getLong(), slot.getLong()));
+            found.put(ByteBuffer.wrap(name), new Last(slot.getLong(), slot.getLong(), slot.getLong()));
         }
         return found;
     }
 
-    /** Records that a run begins to guess for a key. Durable when this returns. */
-    public synchronized void begin(KeyId key, long run) throws IOException {
-        put(key, new Last(run, 0));
+    /** Records that a run makes a guess. Durable when this returns. */
+    public synchronized void making(KeyId key, Guess guess) throws IOException {
+        Last before = inRunOf(key, guess);
+        put(key, new Last(guess.run(), before.number, Math.max(before.made, guess.number())));
     }
 
     /** Records that a signature from this guess may leave. Durable when this returns. */
     public synchronized void signing(KeyId key, Guess guess) throws IOException {
-        Last before = last.get(name(key));
-        if (before == null || before.run != guess.run() || before.number < guess.number()) {
-            put(key, new Last(guess.run(), guess.number()));
+        Last before = inRunOf(key, guess);
+        if (before.isBefore(guess)) {
+            put(key, new Last(guess.run(), guess.number(), before.made));
         }
+    }
+
+    private Last inRunOf(KeyId key, Guess guess) {
+        Last known = last.get(name(key));
+        return known != null && known.run == guess.run() ? known : new Last(guess.run(), 0, 0);
     }
 
     /** Whether certainly nothing was signed from a guess of this member, if its disk was neither restored nor copied. */
     public synchronized boolean provesUnsigned(KeyId key, Guess guess) {
         Last known = last.get(name(key));
-        return known != null && known.run == guess.run() && known.number < guess.number();
+        return known != null && known.isBefore(guess);
+    }
+
+    /**
+     * Whether nothing was signed from a guess of an earlier run, even if this disk is a backup from before the guess. Never
+     * waits for the disk.
+     */
+    public boolean provesUnused(KeyId key, Guess guess) {
+        Last known = atStart.get(name(key));
+        return known != null && known.isBefore(guess) && guess.number() <= known.made;
     }
 
     /** After a failed write nobody knows what the disk has, so the next one replaces the whole file. */
@@ -133,8 +167,11 @@ public final class SignedGuesses implements AutoCloseable {
     }
 
     private static byte[] slot(ByteBuffer name, Last value) {
-        return checked(
-                ByteBuffer.allocate(SLOT).put(name.array()).putLong(value.run).putLong(value.number));
+        return checked(ByteBuffer.allocate(SLOT)
+                .put(name.array())
+                .putLong(value.run)
+                .putLong(value.number)
+                .putLong(value.made));
     }
 
     private static byte[] checked(ByteBuffer slot) {

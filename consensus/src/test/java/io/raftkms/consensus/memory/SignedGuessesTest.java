@@ -34,8 +34,8 @@ class SignedGuessesTest {
     @Test
     void provesThatNothingWasSignedFromLaterGuesses() throws IOException {
         try (SignedGuesses before = new SignedGuesses(directory)) {
-            before.begin(ONE, RUN);
-            before.begin(OTHER, RUN);
+            before.making(ONE, guess(RUN, 1));
+            before.making(OTHER, guess(RUN, 1));
             before.signing(ONE, guess(RUN, 4));
             before.signing(ONE, guess(RUN, 3));
         }
@@ -50,12 +50,36 @@ class SignedGuessesTest {
     }
 
     @Test
+    void vouchesByItselfOnlyForAGuessThatItSawMadeAndNotSigned() throws IOException {
+        try (SignedGuesses run = new SignedGuesses(directory)) {
+            run.making(ONE, guess(RUN, 4));
+            run.signing(ONE, guess(RUN, 4));
+            SignedGuesses backup = new SignedGuesses(directory);
+            run.making(ONE, guess(RUN, 5));
+            SignedGuesses died = new SignedGuesses(directory);
+            run.signing(ONE, guess(RUN, 5));
+            run.making(ONE, guess(RUN, 6));
+
+            assertThat(backup.provesUnused(ONE, guess(RUN, 5))).isFalse();
+            assertThat(died.provesUnused(ONE, guess(RUN, 5))).isTrue();
+            assertThat(died.provesUnused(ONE, guess(RUN, 4))).isFalse();
+            assertThat(died.provesUnused(ONE, guess(RUN + 1, 5))).isFalse();
+            assertThat(died.provesUnused(OTHER, guess(RUN, 5))).isFalse();
+            assertThat(new SignedGuesses(directory).provesUnused(ONE, guess(RUN, 5)))
+                    .isFalse();
+            assertThat(run.provesUnused(ONE, guess(RUN, 6)))
+                    .as("this run may still sign it")
+                    .isFalse();
+        }
+    }
+
+    @Test
     void provesNothingWithoutOrWithADamagedFile() throws IOException {
         assertThat(new SignedGuesses(directory).provesUnsigned(ONE, guess(RUN, 1)))
                 .isFalse();
         assertThat(directory.guesses()).doesNotExist();
         try (SignedGuesses written = new SignedGuesses(directory)) {
-            written.begin(ONE, RUN);
+            written.making(ONE, guess(RUN, 1));
         }
         byte[] bytes = Files.readAllBytes(directory.guesses());
         for (int at = 0; at < bytes.length; at++) {
@@ -72,7 +96,7 @@ class SignedGuessesTest {
     @Test
     void aFailedWriteDoesNotCount() throws IOException {
         SignedGuesses record = new SignedGuesses(directory);
-        record.begin(ONE, RUN);
+        record.making(ONE, guess(RUN, 1));
         record.close();
         Path away = root.resolveSibling(root.getFileName() + "-away");
         Files.move(root, away);

@@ -18,8 +18,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Let the key sign another vote where a member had guessed one and then died. Needed only if the whole chain"
                     + " waits for this vote: otherwise the validator just misses it.",
-            "Run it on the member that died, once it runs again and leads. Then restart the validator node, so that it"
-                    + " asks again."
+            "The member usually returns the guess by itself when it runs again. If it does not, run this command on that"
+                    + " member while it leads. Then restart the validator node, so that it asks again."
         },
         exitCodeList = {
             "0:no guessed vote is left",

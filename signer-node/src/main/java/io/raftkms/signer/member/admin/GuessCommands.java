@@ -23,7 +23,8 @@ import java.util.function.BiPredicate;
 /**
  * Returns the guesses of an earlier run of this member: {@code POST /v1/state/free} of {@link FreeRequest} to {@link
  * FreeReport}. Nobody else can know that nothing was signed from them. It is never passed on from another member, because
- * different bytes may be signed afterwards.
+ * different bytes may be signed afterwards. {@link GuessReturns} returns most guesses by itself; this command is for those
+ * whose record proves enough only with the operator's word that the disk was never restored.
  */
 public final class GuessCommands implements RouteGroup {
     private final ClusterMember member;
@@ -57,8 +58,8 @@ public final class GuessCommands implements RouteGroup {
             String made = "the vote at " + guess.at() + " was guessed by member " + guess.member();
             if (guess.run() == run) {
                 throw refused(
-                        made + ", which returns it by itself when it leads and is asked for another vote: let it lead,"
-                                + " then restart the validator node");
+                        made + ", which returns it by itself within seconds unless it has signed it; then restart the"
+                                + " validator node");
             }
             if (!guess.member().equals(self)) {
                 throw refused(made + ", and only that one can know whether it was signed: run this command there");

@@ -29,8 +29,8 @@ final class GuessFile implements GuessRecord, AutoCloseable {
     }
 
     @Override
-    public void begin(KeyId key, long run) {
-        CompletableFuture<Void> unused = write(() -> file.begin(key, run));
+    public void making(KeyId key, Guess guess) {
+        CompletableFuture<Void> unused = write(() -> file.making(key, guess));
     }
 
     @Override
@@ -41,6 +41,11 @@ final class GuessFile implements GuessRecord, AutoCloseable {
     /** See {@link SignedGuesses#provesUnsigned}. */
     boolean provesUnsigned(KeyId key, Guess guess) {
         return file.provesUnsigned(key, guess);
+    }
+
+    /** See {@link SignedGuesses#provesUnused}. */
+    boolean provesUnused(KeyId key, Guess guess) {
+        return file.provesUnused(key, guess);
     }
 
     private interface Write {

@@ -42,7 +42,14 @@ import java.util.function.Predicate;
  *   <li>{@link #reserve}: anything else goes through the log. Guesses in its way are returned first. No signature leaves
  *       for a returned guess, and no guess is returned for which one may have left.
  *   <li>Each prevote for a block is followed by a guess of the precommit for it.
+ *   <li>{@link #unused}: a guess that the node has not asked for is given up after {@link #LIFETIME}, or as soon as this run
+ *       could not sign it: the key is paused, or this member leads no more.
  * </ol>
+ *
+ * <p>A guess is either signed or returned. The first request for its bytes marks it as signed before any signature can
+ * leave, giving it up marks it as returned before any return is sent, and each happens only if the other has not. Time only
+ * decides when this run gives a guess up. It never ends the guess in the ledger, because a process that stood still could
+ * still sign it.
  *
  * <p>{@link Guess} has the rules for everybody else. Several nodes may ask at once, so whatever concerns a key happens under
  * one lock, up to the submission to the log.
@@ -53,6 +60,9 @@ public final class Guesses {
 
     /** A handover does not wait longer for guesses to be returned. */
     private static final Duration RETURN_LIMIT = Duration.ofMillis(500);
+
+    /** A node asks for its precommit sooner, unless the round fails or the chain is halted. */
+    static final Duration LIFETIME = Duration.ofSeconds(3);
 
     private final ClusterMember member;
     private final Predicate<String> allowed;
@@ -65,6 +75,7 @@ public final class Guesses {
     private final AtomicLong numbers = new AtomicLong();
     private final Map<KeyId, OfKey> keys = new ConcurrentHashMap<>();
     private volatile long handoverNanos;
+    private volatile boolean stopped;
 
     /** Counts what became of guesses. */
     @FunctionalInterface
@@ -77,7 +88,7 @@ public final class Guesses {
         /** Records nothing. */
         GuessRecord NONE = new GuessRecord() {
             @Override
-            public void begin(KeyId key, long run) {}
+            public void making(KeyId key, Guess guess) {}
 
             @Override
             public CompletableFuture<Void> signing(KeyId key, Guess guess) {
@@ -85,8 +96,8 @@ public final class Guesses {
             }
         };
 
-        /** The run is about to make its first guess for a key. */
-        void begin(KeyId key, long run);
+        /** The run is about to make a guess. Returns at once. */
+        void making(KeyId key, Guess guess);
 
         /** Completes when the record is durable; only then may the signature leave. */
         CompletableFuture<Void> signing(KeyId key, Guess guess);
@@ -211,7 +222,7 @@ public final class Guesses {
 
     /**
      * Returns every guess from which nothing was signed, makes the others the mark, and guesses nothing for a while, so that
-     * the next leader or signer can sign whatever it is asked for. Completes when that is done, or takes too long.
+     * the next leader or signer, or this one after a lowering, can sign whatever it is asked for. Completes when that is done, or takes too long.
      */
     public CompletableFuture<Void> beforeHandover() {
         handoverNanos = nanoTime.getAsLong();
@@ -222,11 +233,23 @@ public final class Guesses {
                 .exceptionally(late -> null);
     }
 
+    /**
+     * Gives up the guesses that are too old or cannot be signed, and lists all that were given up and may still be open.
+     * Nothing was and nothing will be signed from them, so the caller may return them at any time.
+     */
+    public List<Command.Return> unused() {
+        return keys.values().stream().flatMap(key -> key.unused().stream()).toList();
+    }
+
+    /** For a member that stops: guesses nothing more, and {@link #unused} gives up every guess that was not asked for. */
+    public void stop() {
+        stopped = true;
+    }
+
     /** What this run has guessed for one key. */
     private final class OfKey {
         private final KeyId key;
         private final List<Own> open = new ArrayList<>();
-        private boolean begun;
 
         OfKey(KeyId key) {
             this.key = key;
@@ -237,7 +260,8 @@ public final class Guesses {
             HeightRoundStep at = vote.at().orElseThrow();
             open.removeIf(own ->
                     state.isEmpty() || own.guess.at().compareTo(state.get().mark()) <= 0);
-            boolean possible = allowed.test(key.chainId())
+            boolean possible = !stopped
+                    && allowed.test(key.chainId())
                     && member.ledger().version() >= KnownVersions.firstWithGuesses()
                     && member.leadership().ready()
                     && nanoTime.getAsLong() - handoverNanos >= HANDOVER.toNanos()
@@ -249,13 +273,10 @@ public final class Guesses {
                     || open.stream().anyMatch(own -> own.guess.at().compareTo(at) >= 0)) {
                 return;
             }
-            if (!begun) {
-                begun = true;
-                record.begin(key, run);
-            }
             Reservation expected = new Reservation(at, vote.signBytes());
             Guess guess = new Guess(at, member.self().toString(), run, numbers.incrementAndGet());
-            Own own = new Own(guess, expected);
+            record.making(key, guess);
+            Own own = new Own(guess, expected, nanoTime.getAsLong());
             own.made = member.submit(new Command.Guess(key, guess, expected.signBytes()))
                     .thenApply(outcome -> prepare(own, outcome));
             open.add(own);
@@ -276,10 +297,11 @@ public final class Guesses {
         }
 
         synchronized Optional<CompletableFuture<Optional<ReadyGuess>>> answerTo(Reservation asked) {
-            // Once the guess is over, the ledger answers.
+            // Once the guess is over, the ledger answers. So it does for a paused key, whose guess then stays unused.
             Optional<Own> found = at(asked.at())
                     .filter(own -> !own.returned && DoubleSignRule.differInTimeOnly(own.expected, asked))
-                    .filter(own -> !own.made.isDone() || isOpen(asked.at()));
+                    .filter(own -> !own.made.isDone() || isOpen(asked.at()))
+                    .filter(own -> !own.made.isDone() || maySign(own.guess));
             if (found.isEmpty()) {
                 return Optional.empty();
             }
@@ -373,6 +395,28 @@ public final class Guesses {
             return at(at).filter(own -> !own.signed).isPresent();
         }
 
+        synchronized List<Command.Return> unused() {
+            List<Command.Return> unused = new ArrayList<>();
+            for (Own own : open) {
+                boolean underWay = !own.made.isDone();
+                boolean old = nanoTime.getAsLong() - own.madeNanos >= LIFETIME.toNanos();
+                if (!own.signed && (stopped || old || (!underWay && !maySign(own.guess)))) {
+                    own.returned = true;
+                }
+                if (own.returned && (underWay || isInLedger(own.guess))) {
+                    unused.add(new Command.Return(key, own.guess));
+                }
+            }
+            return unused;
+        }
+
+        private boolean isInLedger(Guess guess) {
+            return member.ledger()
+                    .key(key)
+                    .flatMap(state -> state.guessAt(guess.at()))
+                    .equals(Optional.of(guess));
+        }
+
         synchronized List<CompletableFuture<Submission>> endAll() {
             return List.copyOf(open).stream()
                     .map(own -> own.signed ? makeMark(own.expected) : Optional.of(giveBack(own)))
@@ -407,12 +451,14 @@ public final class Guesses {
     private static final class Own {
         private final Guess guess;
         private final Reservation expected;
+        private final long madeNanos;
         private CompletableFuture<Submission> made;
         private boolean signed;
         private volatile boolean returned;
 
-        Own(Guess guess, Reservation expected) {
+        Own(Guess guess, Reservation expected, long madeNanos) {
             this.guess = guess;
+            this.madeNanos = madeNanos;
             this.expected = expected;
         }
     }

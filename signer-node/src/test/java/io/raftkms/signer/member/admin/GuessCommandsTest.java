@@ -89,7 +89,7 @@ class GuessCommandsTest {
     void guessesOfThePresentRunAreLeftAlone() {
         guessed(FakeMember.SELF.toString(), RUN);
 
-        assertRefused("let it lead, then restart the validator node");
+        assertRefused("which returns it by itself within seconds");
     }
 
     private Guess guessed(String by, long run) {

@@ -22,8 +22,11 @@ import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.BrokenBarrierException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CyclicBarrier;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** The leader reserves a precommit together with the prevote before it. */
@@ -228,11 +231,14 @@ class GuessesTest {
         signPrevote();
         member.cluster.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
 
-        assertThat(member.answer(request(precommit(5, ByteString.EMPTY))).join())
-                .isInstanceOf(SignatureResult.Unanswered.class);
-        assertThat(member.answer(request(precommit(5, ByteString.EMPTY))))
-                .as("the log decides")
-                .isNotDone();
+        CompletableFuture<SignatureResult> reply = member.answer(request(precommit(5, ByteString.EMPTY)));
+
+        assertThat(reply).as("the log decides").isNotDone();
+        member.cluster.commit(member.cluster.lastSubmitted());
+        assertThat(reply.join()).isInstanceOf(SignatureResult.Refused.class);
+        assertThat(member.guesses.unused())
+                .as("it was asked for, but is unused")
+                .hasSize(1);
     }
 
     @Test
@@ -240,8 +246,107 @@ class GuessesTest {
         signPrevote();
         member.cluster.leadUnready(1);
 
+        CompletableFuture<SignatureResult> reply = member.answer(request(precommit(5, ByteString.EMPTY)));
+
+        assertThat(reply).as("the log decides").isNotDone();
+        member.cluster.lastSubmitted().lose("not ready");
+        assertThat(reply.join()).isInstanceOf(SignatureResult.Unanswered.class);
+        assertThat(member.guesses.unused()).hasSize(1);
+    }
+
+    @Test
+    void aGuessIsGivenUpAfterItsLifetimeAndListedUntilTheLedgerHasReturnedIt() {
+        signPrevote();
+        member.pass(Guesses.LIFETIME.minusMillis(1));
+        assertThat(member.guesses.unused()).isEmpty();
+        member.pass(Duration.ofMillis(1));
+
+        Command.Return unused = new Command.Return(member.keyId, key().guesses().get(0));
+        assertThat(member.guesses.unused()).containsExactly(unused);
+        assertThat(member.guesses.unused()).containsExactly(unused);
+        member.cluster.commit(unused);
+
+        assertThat(member.guesses.unused()).isEmpty();
+        member.cluster.commitAtOnce();
+        assertThat(member.answer(request(NIL)).join()).isInstanceOf(SignatureResult.Signed.class);
+    }
+
+    /** The return is on its way to the log while the node asks for the guessed vote after all. */
+    @Test
+    void aLateReturnDoesNotFreeAVoteThatWasSignedThroughTheLog() {
+        signPrevote();
+        member.pass(Guesses.LIFETIME);
+        List<Command.Return> late = member.guesses.unused();
+
+        CompletableFuture<SignatureResult> block = member.answer(request(precommit(5, ByteString.EMPTY)));
+        assertThat(block).as("not signed from the guess").isNotDone();
+        member.cluster.commit(member.cluster.lastSubmitted());
+        late.forEach(member.cluster::commit);
+
+        assertThat(block.join()).isInstanceOf(SignatureResult.Signed.class);
+        member.cluster.commitAtOnce();
+        assertThat(member.answer(request(NIL)).join()).isInstanceOf(SignatureResult.Refused.class);
+    }
+
+    /** The entry that would make the signed vote the mark is never committed. */
+    @Test
+    void aSignedGuessIsNeverGivenUp() {
+        signPrevote();
         assertThat(member.answer(request(precommit(5, ByteString.EMPTY))).join())
-                .isInstanceOf(SignatureResult.Unanswered.class);
+                .isInstanceOf(SignatureResult.Signed.class);
+
+        member.pass(Guesses.LIFETIME);
+        member.cluster.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
+        member.cluster.follow(FakeMember.B, 2);
+        member.guesses.stop();
+
+        assertThat(key().guesses()).hasSize(1);
+        assertThat(member.guesses.unused()).isEmpty();
+    }
+
+    @Test
+    void aGuessThatARequestWaitsForIsNotGivenUp() {
+        member.answer(request(prevote(5)));
+        member.answer(request(precommit(5, ByteString.EMPTY)));
+
+        member.pass(Guesses.LIFETIME);
+
+        assertThat(member.guesses.unused()).isEmpty();
+    }
+
+    @RepeatedTest(200)
+    void aGuessIsSignedOrGivenUpButNeverBoth() {
+        signPrevote();
+        member.pass(Guesses.LIFETIME);
+        CyclicBarrier start = new CyclicBarrier(2);
+
+        CompletableFuture<List<Command.Return>> unused = CompletableFuture.supplyAsync(() -> {
+            meet(start);
+            return member.guesses.unused();
+        });
+        meet(start);
+        CompletableFuture<SignatureResult> reply = member.answer(request(precommit(5, ByteString.EMPTY)));
+
+        assertThat(unused.join()).hasSize(reply.isDone() ? 0 : 1);
+    }
+
+    private static void meet(CyclicBarrier barrier) {
+        try {
+            barrier.await();
+        } catch (InterruptedException | BrokenBarrierException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Test
+    void aMemberThatStopsGivesUpEvenAGuessThatIsUnderWayAndMakesNoMore() {
+        member.answer(request(prevote(5)));
+        assertThat(member.guesses.unused()).isEmpty();
+
+        member.guesses.stop();
+
+        assertThat(member.guesses.unused()).hasSize(1);
+        assertThat(guessesAfterPrevote(6)).isZero();
     }
 
     @Test
