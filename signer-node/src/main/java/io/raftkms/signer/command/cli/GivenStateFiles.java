@@ -74,20 +74,25 @@ final class GivenStateFiles {
         return Collections.max(files, Comparator.comparing(Given::at));
     }
 
+    /** Whether the member's check of one file's content is not enough: for Horcrux, the file's name counts too. */
+    boolean needsKey() {
+        return files.size() > 1 || isOfHorcrux(files.get(0));
+    }
+
     /**
      * As {@link #highest()}, once the key is known. Among equals it takes one that proves its last signature, which can
      * then be repeated.
      *
-     * @throws CommandException if one of several files is of another key or chain: the right one is then missing
+     * @throws CommandException if a file is of another key or chain: the right one is then missing
      */
     Given highest(String chainId, ConsensusPublicKey key) {
-        if (files.size() == 1) {
-            return files.get(0);
-        }
+        boolean proven = files.stream()
+                .anyMatch(file -> ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Reusable);
         for (Given file : files) {
-            if (ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Foreign foreign) {
+            Optional<String> foreign = whyForeign(file, chainId, key, proven);
+            if (foreign.isPresent()) {
                 throw new CommandException(
-                        MessageCode.IMPORT_FOREIGN, file.path + " is not that of this key: " + foreign.why());
+                        MessageCode.IMPORT_FOREIGN, file.path + " is not that of this key: " + foreign.get());
             }
         }
         return Collections.max(
@@ -95,6 +100,15 @@ final class GivenStateFiles {
                 Comparator.comparing(Given::at)
                         .thenComparing(file ->
                                 ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Reusable));
+    }
+
+    private static Optional<String> whyForeign(Given file, String chainId, ConsensusPublicKey key, boolean proven) {
+        if (ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Foreign foreign) {
+            return Optional.of(foreign.why());
+        }
+        return file.state() instanceof StateFile.HorcruxStateFile horcrux
+                ? horcrux.whyForeign(file.path.getFileName().toString(), key, proven)
+                : Optional.empty();
     }
 
     /** The position of each file, a line each; nothing for a single file. */

@@ -119,7 +119,7 @@ final class StateImportCommand extends BaseCommand {
         new TmkmsStateFiles(read, environment.directory())
                 .requireNewest(key.chainId(), highest.path(), highest.content());
         try (MemberConnection connection = new MemberConnection(read.configuration(), err())) {
-            Given chosen = given.size() == 1 ? highest : files.highest(key.chainId(), publicKey(connection, highest));
+            Given chosen = files.needsKey() ? files.highest(key.chainId(), publicKey(connection, highest)) : highest;
             files.positions().forEach(this::say);
             files.incomplete().ifPresent(text -> say("warning: " + text));
             Path file = chosen.path();

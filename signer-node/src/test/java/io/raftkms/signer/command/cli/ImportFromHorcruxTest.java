@@ -71,6 +71,19 @@ class ImportFromHorcruxTest {
         assertThat(run.err()).contains("RK-2209", "cosigner_1" + PART, "horcrux-2");
     }
 
+    @Test
+    void wholeSignatureThatIsNotByTheKeyIsRefusedAloneAndAmongOthers() throws IOException {
+        // The signature of a share does not verify under the key, just like that of another validator.
+        Home.write(scene.file("cosigner_3" + WHOLE), Files.readString(scene.file("cosigner_3" + PART)));
+
+        for (String files : new String[] {ALL, "@/cosigner_3" + WHOLE}) {
+            CommandRun run = imports(files);
+
+            assertThat(run.exitCode()).isEqualTo(22);
+            assertThat(run.err()).contains("RK-2209", "cosigner_3" + WHOLE, "another validator");
+        }
+    }
+
     private CommandRun imports(String files) throws IOException {
         EnrolmentReport plan = new EnrolmentReport(
                 "horcrux-1",
@@ -83,6 +96,7 @@ class ImportFromHorcruxTest {
                 null);
         Map<String, Object> answers =
                 Map.of("/api/status", SampleStatus.ready("00", "admitted"), "/v1/state/import", plan);
+        Files.deleteIfExists(scene.file("c/a/data/admin.sock"));
         try (AdminAnswers member = new AdminAnswers(scene.file("c/a/data/admin.sock"), answers)) {
             return scene.run("state import --chain-id horcrux-1 --old-signer-stopped -c @/c/a/raftkms.toml " + files);
         }
