@@ -272,7 +272,7 @@ final class ConfiguredFiles {
         return Files.exists(configuration.home().resolve(SignedHeights.FILE))
                 ? Failure.of(
                         MessageCode.IDENTITY_MISSING,
-                        configuration.dataDirectory() + " is missing or empty, but this member has signed before ("
+                        configuration.dataDirectory() + " is missing or empty, but a key was enrolled here before ("
                                 + SignedHeights.FILE + ")",
                         "if data/ is on a volume that is not mounted, mount it; else docs/disaster-recovery.md, \"A single"
                                 + " member lost its data\"")

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -59,8 +60,10 @@ public final class ExportCommands implements RouteGroup {
     private final MarkSigner keys;
     private final BundleSigner bundles;
     private final Supplier<CompletableFuture<Void>> beforeSeal;
+    private final Predicate<KeyId> outdated;
     private final Clock clock;
 
+    /** @param outdated whether this member runs from a copy, and the ledger still believes the key's mark */
     public ExportCommands(
             ClusterMember member,
             LedgerCommands ledger,
@@ -68,6 +71,7 @@ public final class ExportCommands implements RouteGroup {
             MarkSigner keys,
             BundleSigner bundles,
             Supplier<CompletableFuture<Void>> beforeSeal,
+            Predicate<KeyId> outdated,
             Clock clock) {
         this.member = member;
         this.ledger = ledger;
@@ -75,6 +79,7 @@ public final class ExportCommands implements RouteGroup {
         this.keys = keys;
         this.bundles = bundles;
         this.beforeSeal = beforeSeal;
+        this.outdated = outdated;
         this.clock = clock;
     }
 
@@ -86,8 +91,9 @@ public final class ExportCommands implements RouteGroup {
 
     /** Fails if {@link #export} would refuse the key's mark as unconfirmed; changes nothing, and works on any member. */
     public CompletableFuture<ExportRequest> check(ExportRequest request) {
-        requireTransferable(
-                ledger.configuredOrEnrolled(request.chainId(), request.publicKey()), format(request), request);
+        KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        requireNotOutdated(key);
+        requireTransferable(key, format(request), request);
         return CompletableFuture.completedFuture(request);
     }
 
@@ -106,6 +112,7 @@ public final class ExportCommands implements RouteGroup {
                     MessageCode.EXPORT_NOT_FINAL, "the key of chain " + key.chainId() + " can still sign here");
         }
         ledger.requireLeader();
+        requireNotOutdated(key);
         if (!request.last()) {
             return CompletableFuture.completedFuture(bundle(key, false));
         }
@@ -120,6 +127,16 @@ public final class ExportCommands implements RouteGroup {
                     requireTransferable(key, format, request);
                     return sealed(key, format, ((Answer.Sealed) answer).already());
                 });
+    }
+
+    /** For bundles too: they would show a confirmed mark, and the mark of a sealed key is never made unconfirmed. */
+    private void requireNotOutdated(KeyId key) {
+        if (outdated.test(key)) {
+            throw new CommandException(
+                    MessageCode.MARK_UNCONFIRMED,
+                    "this home was restored or copied, so the key of chain " + key.chainId()
+                            + " may have signed above its high-water mark; nothing was sealed or exported");
+        }
     }
 
     private void requireTransferable(KeyId key, ExportFormat format, ExportRequest request) {

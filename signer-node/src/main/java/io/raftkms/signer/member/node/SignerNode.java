@@ -51,6 +51,7 @@ import io.raftkms.signer.member.admin.ConfirmCommands;
 import io.raftkms.signer.member.admin.ExportCommands;
 import io.raftkms.signer.member.admin.GroupCommands;
 import io.raftkms.signer.member.admin.GuessCommands;
+import io.raftkms.signer.member.admin.GuessReturns;
 import io.raftkms.signer.member.admin.LeadershipCommands;
 import io.raftkms.signer.member.admin.LedgerCommands;
 import io.raftkms.signer.member.admin.MemberRoutes;
@@ -107,6 +108,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -282,17 +284,17 @@ public final class SignerNode implements AutoCloseable {
             one.start(checks);
             open.push(one::check);
         });
+        Predicate<KeyId> outdated =
+                key -> record.filter(one -> one.isAheadOfLedger(key)).isPresent();
         RequestOrigins origins = new RequestOrigins(System::nanoTime);
         SuspectRequests suspects = new SuspectRequests(System::nanoTime);
         long run = random.nextLong();
         GuessFile signedGuesses = opened(new GuessFile(data));
         VotingShare share = new VotingShare(keys::chains, keys::ids, System::nanoTime);
-        Release release = new Release(
-                key -> record.filter(one -> one.isAheadOfLedger(key)).isPresent() ? Optional.empty() : keys.find(key),
-                reason -> {
-                    metrics.refused(reason);
-                    suspects.refused(reason);
-                });
+        Release release = new Release(key -> outdated.test(key) ? Optional.empty() : keys.find(key), reason -> {
+            metrics.refused(reason);
+            suspects.refused(reason);
+        });
         Guesses guesses = new Guesses(
                 member,
                 chain -> keys.guessesVotes(chain) && share.allowsGuesses(chain),
@@ -307,6 +309,14 @@ public final class SignerNode implements AutoCloseable {
         open.push(chainReaders::shutdownNow);
         MarkConfirmations confirmations =
                 new MarkConfirmations(member, keys::chains, chainReaders, clock, System::nanoTime);
+        GuessReturns returns = new GuessReturns(
+                member, guesses::unused, (key, guess) -> signedGuesses.provesUnused(key, guess) && !outdated.test(key));
+        peers.serve(returns);
+        PeriodicCheck.start(checks, GuessReturns.CHECK_INTERVAL, "the return of guesses", returns::check);
+        open.push(() -> {
+            guesses.stop();
+            returns.returnAll().join();
+        });
         LeaderSigning signing = new LeaderSigning(
                 member,
                 release,
@@ -516,6 +526,7 @@ public final class SignerNode implements AutoCloseable {
                                                 new KeyUnusableException("this member has no such key", null))),
                                 bundle -> signed(bundle, configuration.tls(), random),
                                 guesses::beforeHandover,
+                                outdated,
                                 clock),
                         new GuessCommands(member, commands, run, signedGuesses::provesUnsigned),
                         new GroupCommands(member, view, shares.status()::whyNeeded),

@@ -45,6 +45,7 @@ class ExportCommandsTest {
     private final KeyId id = new KeyId(CHAIN, key.publicKey());
     private final FakeMember member = new FakeMember();
     private final LedgerCommands ledger = TestLedger.commands(member, () -> List.of(id));
+    private boolean restored;
     private final ExportCommands exports = new ExportCommands(
             member,
             ledger,
@@ -52,6 +53,7 @@ class ExportCommandsTest {
             (asked, bytes) -> key.sign(bytes, Duration.ofSeconds(1)),
             bundle -> ("signed " + bundle.ledgerHash()).getBytes(StandardCharsets.UTF_8),
             () -> CompletableFuture.completedFuture(null),
+            asked -> restored,
             Clock.systemUTC());
 
     @BeforeEach
@@ -72,6 +74,16 @@ class ExportCommandsTest {
         assertThat(ImportedState.of(StateFile.parse(report.content()), CHAIN, key.publicKey()))
                 .isEqualTo(
                         new ImportedState.Reusable(prevote(5).at(), prevote(5).signBytes()));
+    }
+
+    @Test
+    void nothingLeavesARestoredHomeBeforeItsLedgerDistrustsTheMark() {
+        restored = true;
+
+        for (ExportRequest any : List.of(request("filepv", true), request("bundle", true), request("bundle", false))) {
+            assertThatThrownBy(() -> exports.export(any)).hasMessageContaining("this home was restored or copied");
+        }
+        assertThat(member.ledger().key(id).orElseThrow().sealed()).isFalse();
     }
 
     @Test
@@ -202,6 +214,7 @@ class ExportCommandsTest {
                 (asked, bytes) -> null,
                 bundle -> new byte[0],
                 () -> CompletableFuture.completedFuture(null),
+                asked -> false,
                 Clock.systemUTC());
     }
 

@@ -75,6 +75,7 @@ class TmkmsRoundTripTest {
                     (asked, bytes) -> KEY.sign(bytes, Duration.ofSeconds(1)),
                     bundle -> new byte[0],
                     () -> CompletableFuture.completedFuture(null),
+                    asked -> false,
                     Clock.systemUTC());
             return exports.export(new ExportRequest(CHAIN, null, "tmkms", true))
                     .join()
