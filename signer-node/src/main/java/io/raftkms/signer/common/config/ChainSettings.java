@@ -156,11 +156,6 @@ public record ChainSettings(
         public CommitSettings(URI address, boolean stopOnForeignSignature) {
             this(List.of(address), stopOnForeignSignature);
         }
-
-        /** The first address. */
-        public URI rpc() {
-            return addresses.get(0);
-        }
     }
 
     /** How public keys of a chain are shown to people: {@code key_format}, an inline table of {@code [[chain]]}. */

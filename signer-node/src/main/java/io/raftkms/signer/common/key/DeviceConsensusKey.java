@@ -2,6 +2,7 @@ package io.raftkms.signer.common.key;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
@@ -314,9 +315,9 @@ public final class DeviceConsensusKey implements ConsensusKey {
                 } catch (KeyUnusableException e) {
                     result.completeExceptionally(e);
                 } catch (Exception e) {
-                    result.completeExceptionally(new KeyUnusableException("signing failed: " + e.getMessage(), e));
+                    result.completeExceptionally(new KeyUnusableException("signing failed: " + PlainCause.of(e), e));
                 } catch (Error e) {
-                    result.completeExceptionally(new KeyUnusableException("signing failed: " + e, e));
+                    result.completeExceptionally(new KeyUnusableException("signing failed: " + PlainCause.of(e), e));
                     throw e;
                 }
             }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -84,7 +85,7 @@ public final class DeviceNotes {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, and is ignored: {}", file, e.toString());
+            LOG.warn("{} cannot be read, and is ignored: {}", file, PlainCause.of(e));
             return Optional.empty();
         }
     }
@@ -103,7 +104,7 @@ public final class DeviceNotes {
             DurableFiles.replace(file, (subject + "\n" + text).getBytes(StandardCharsets.UTF_8));
             giveToMember(file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so the next start will not know it: {}", file, e.toString());
+            LOG.warn("{} cannot be written, so the next start will not know it: {}", file, PlainCause.of(e));
         }
     }
 

@@ -111,7 +111,11 @@ public final class ChainRpc {
 
     /** The validators of the newest block. */
     public ValidatorSet validators() throws IOException, InterruptedException {
-        return validators(commit(current().height()));
+        long newest = current().height();
+        if (newest == 0) {
+            throw new IOException("node " + preferred.node + ": the chain has no block yet");
+        }
+        return validators(commit(newest));
     }
 
     /** The validators that could sign a commit of this chain. */

@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key.cloud;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import java.net.ConnectException;
@@ -175,7 +176,7 @@ final class AwsFaults {
         }
         return Optional.ofNullable(root.getMessage())
                 .map(text -> PrintableText.quote(text, LONGEST_TEXT))
-                .orElseGet(root.getClass()::getSimpleName);
+                .orElseGet(() -> PlainCause.of(failure));
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> kind) {

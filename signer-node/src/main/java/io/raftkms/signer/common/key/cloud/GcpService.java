@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.auth.RequestMetadataCallback;
 import com.google.auth.oauth2.GoogleCredentials;
 import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.common.BoundedCall;
 import io.raftkms.signer.common.Json;
@@ -91,8 +92,8 @@ final class GcpService {
         } catch (TimeoutException e) {
             throw fault("does not answer in time; check the way from this host to " + base.getAuthority());
         } catch (ExecutionException e) {
-            throw fault("is out of reach: no connection to " + base.getAuthority() + " ("
-                    + e.getCause().getClass().getSimpleName() + "); check network, name server, firewall and endpoint");
+            throw fault("is out of reach: no connection to " + base.getAuthority() + " (" + PlainCause.of(e)
+                    + "); check network, name server, firewall and endpoint");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw fault("was interrupted");

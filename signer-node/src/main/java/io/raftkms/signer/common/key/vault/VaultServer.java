@@ -2,6 +2,7 @@ package io.raftkms.signer.common.key.vault;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.common.BoundedCall;
 import io.raftkms.signer.common.Json;
@@ -231,7 +232,7 @@ final class VaultServer {
         if (failure instanceof ConnectException && failure.getMessage() == null) {
             return "connection refused";
         }
-        return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
+        return failure.getMessage() == null ? PlainCause.of(failure) : failure.getMessage();
     }
 
     /** A line of a policy. */

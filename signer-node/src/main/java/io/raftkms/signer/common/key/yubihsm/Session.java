@@ -1,10 +1,10 @@
 package io.raftkms.signer.common.key.yubihsm;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.signer.common.BoundedCall;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.yubihsm.SecureChannel.AuthenticationKey;
 import io.raftkms.signer.common.key.yubihsm.YubiHsm.WrongPasswordException;
-import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -261,10 +261,7 @@ final class Session implements AutoCloseable {
                 return "no yubihsm-connector answers at " + address
                         + ": start it there, or correct addr of the adapter";
             }
-            String text = failure instanceof IOException && failure.getMessage() != null
-                    ? failure.getMessage()
-                    : failure.getClass().getSimpleName();
-            return "the connection to the yubihsm-connector at " + address + " failed (" + text
+            return "the connection to the yubihsm-connector at " + address + " failed (" + PlainCause.of(failure)
                     + "): see whether it is running";
         }
 
