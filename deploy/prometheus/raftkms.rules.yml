@@ -1,24 +1,35 @@
 # Alerts for raftkms. One Prometheus job is one cluster, and its name begins with raftkms (prometheus.yml).
 # FILE is the raftkms.toml of a running member. critical: votes are being lost, or one more failure would lose them.
-# raftkms.test.yml has a case for and against each alert; .ci/monitoring runs them.
+# The *.test.yml files have cases for and against each alert; .ci/monitoring runs them.
 groups:
   - name: raftkms
     rules:
-      # Rounds count too: a chain that cannot agree stays at its height, while its validators vote on. A sealed key signs elsewhere.
-      # Members that do not answer have no series, so the chains of the last day count while none answers.
+      # The chains that are expected to sign: a member has the key in its configuration, and the key is enrolled and not sealed.
+      # A paused key that has not signed here yet is being prepared. While no member answers, the last known chains stay.
+      - record: raftkms:chain_in_use
+        expr: >-
+          max by (job, chain) (
+            max by (job, chain, address) (raftkms_key_enrolled) == 1
+            unless max by (job, chain, address) (raftkms_key_sealed) == 1
+            unless (
+              max by (job, chain, address) (raftkms_key_paused) == 1
+              and on (job, chain) max by (job, chain) (raftkms_last_signed_height) == 0
+            )
+          )
+          or
+          max by (job, chain) (raftkms:chain_in_use) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
+
+      # Rounds count too: a chain that cannot agree stays at its height, while its validators vote on.
       - alert: RaftkmsNotSigning
         expr: >-
-          (
-            max by (job, chain) (changes(raftkms_last_signed_height[2m]) + changes(raftkms_last_signed_round[2m])) == 0
-            or
-            max by (job, chain) (last_over_time(raftkms_last_signed_height[1d])) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
-          )
-          unless on (job, chain) max by (job, chain) (last_over_time(raftkms_key_sealed[1d])) == 1
+          max by (job, chain) (raftkms:chain_in_use)
+          unless
+          max by (job, chain) (changes(raftkms_last_signed_height[2m]) + changes(raftkms_last_signed_round[2m])) > 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: nothing signed for 3 minutes. `raftkms cluster status -c FILE` says why; READY means that the node does not ask."
+          summary: "{{ $labels.chain }}: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
 
       # A node that catches up is refused what was signed before, but not for long.
       - alert: RaftkmsVotesRefused
@@ -31,6 +42,37 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.chain }}: every vote is refused. `raftkms cluster status -c FILE` says why, and which command helps."
+
+      # Also while votes are signed. A relay refuses some requests without asking a member.
+      - alert: RaftkmsProposalRefused
+        expr: >-
+          sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+          or on (chain)
+          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: a proposal was refused, which costs a block. `raftkms cluster status -c FILE` and the log line `refused proposal` say why."
+
+      # Celestia's raw bytes can be refused while every vote is signed.
+      - alert: RaftkmsRawBytesRefused
+        expr: >-
+          sum by (job, chain) (increase(raftkms_requests_total{kind="raw", outcome="refused"}[10m])) > 0
+          or on (chain)
+          sum by (job, chain) (increase(raftkms_relay_requests_total{kind="raw", outcome="refused"}[10m])) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.chain }}: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+
+      # Needs rpc for the chain. The chain counts these blocks as missed, and jails for them.
+      - alert: RaftkmsMissingFromCommits
+        expr: max by (job, chain) (raftkms_chain_state{state="missing_from_commits"}) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }}: votes are signed, but missing from the commits. Check the peers, the clock and the load of the node; `raftkms cluster status -c FILE` counts the missed blocks."
 
       - alert: RaftkmsNoMember
         expr: max by (job) (up{job=~"raftkms.*"}) == 0
@@ -74,7 +116,9 @@ groups:
           summary: "{{ $labels.job }} stops signing if one more member fails. Bring back those that `raftkms cluster status -c FILE` shows without an answer."
 
       - alert: RaftkmsLinkDown
-        expr: sum by (job, instance, chain) (raftkms_links_by_state{state=~"dialing|handshake"}) > 0
+        expr: >-
+          sum by (job, instance, chain) (raftkms_links_by_state{state=~"dialing|handshake"}) > 0
+          and on (job, chain) raftkms:chain_in_use
         for: 2m
         labels:
           severity: warning
@@ -121,12 +165,16 @@ groups:
         annotations:
           summary: "{{ $labels.instance }}: clock is off by {{ $value | humanizeDuration }}. Repair NTP there, then check `raftkms cluster cert show -c FILE`."
 
+      # In this rule and in RaftkmsWrongChain, the second half is for members of a release whose counters name no chain.
       - alert: RaftkmsConflict
-        expr: sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])) > 0
+        expr: >-
+          sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])) > 0
+          or on (job)
+          sum by (job) (increase(raftkms_refusals_total{reason="conflict"}[10m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} refused to sign twice at one position. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
+          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
 
       - alert: RaftkmsCopiedKey
         expr: sum by (job, chain) (increase(raftkms_commits_total{result="foreign"}[1h])) > 0
@@ -136,11 +184,14 @@ groups:
           summary: "{{ $labels.chain }}: another signer uses the key. Stop it for good; until it is found, `raftkms pause -c FILE` stops the key here."
 
       - alert: RaftkmsWrongChain
-        expr: sum by (job, instance) (increase(raftkms_wrong_chain_total[10m])) > 0
+        expr: >-
+          sum by (job, instance, chain) (increase(raftkms_unsigned_total{code="wrong_chain"}[10m])) > 0
+          or on (job, instance)
+          sum by (job, instance) (increase(raftkms_wrong_chain_total[10m])) > 0
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }}: a validator node asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
+          summary: "{{ $labels.instance }}: a validator node{{ with $labels.chain }} of {{ . }}{{ end }} asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
 
       # Without a leader, a member may not know yet which keys are enrolled.
       - alert: RaftkmsKeyNotEnrolled
@@ -151,8 +202,14 @@ groups:
         annotations:
           summary: "{{ $labels.chain }}: key {{ $labels.address }} is not enrolled and signs nothing. `raftkms cluster status -c FILE` has the next command."
 
+      # A sealed key was moved out on purpose, so its alert ends after six hours.
       - alert: RaftkmsKeyStopped
-        expr: max by (job, chain, address) (raftkms_key_paused) == 1 or max by (job, chain, address) (raftkms_key_sealed) == 1
+        expr: >-
+          (max by (job, chain, address) (raftkms_key_paused) == 1 or max by (job, chain, address) (raftkms_key_sealed) == 1)
+          unless (
+            max by (job, chain, address) (raftkms_key_sealed) == 1
+            and max by (job, chain, address) (max_over_time(raftkms_key_sealed[1d] offset 6h)) == 1
+          )
         for: 5m
         labels:
           severity: warning
@@ -185,21 +242,37 @@ groups:
         annotations:
           summary: "Relay {{ $labels.instance }} does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
 
+      # In this rule and in RaftkmsRelayLinkDown, the second half is for relays of a release whose gauges name no chain.
       - alert: RaftkmsRelayNotReady
-        expr: raftkms_relay_ready == 0
+        expr: raftkms_relay_cluster_ready == 0 or (raftkms_relay_ready == 0 unless raftkms_relay_cluster_ready)
         for: 1m
         labels:
           severity: critical
         annotations:
           summary: "Relay {{ $labels.instance }} gets no signatures. Its /readyz says why."
 
+      # A chain that is being prepared, is paused or was moved out is left to the alerts of the members.
+      - alert: RaftkmsRelayChainNotReady
+        expr: >-
+          max by (job, instance, chain) (raftkms_relay_chain_not_ready{code!~"not_enrolled|paused|sealed|key_not_configured"})
+          unless on (job, instance) raftkms_relay_cluster_ready == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Relay {{ $labels.instance }} gets no signatures for {{ $labels.chain }}. `raftkms cluster status -c FILE` on a member has the cause and the command that helps."
+
       - alert: RaftkmsRelayLinkDown
-        expr: raftkms_relay_links - raftkms_relay_links_admitted > 0
+        expr: >-
+          sum by (job, instance, chain) (raftkms_relay_links_by_state{state!="admitted"}) > 0
+          unless on (job, instance, chain) raftkms_relay_chain_not_ready{code=~"not_enrolled|paused|sealed|key_not_configured"}
+          or
+          raftkms_relay_links - raftkms_relay_links_admitted > 0 unless raftkms_relay_cluster_ready
         for: 1m
         labels:
           severity: warning
         annotations:
-          summary: "A validator node does not ask relay {{ $labels.instance }}. `raftkms cluster status -c FILE` on a member shows the link and its error."
+          summary: "A validator node{{ with $labels.chain }} of {{ . }}{{ end }} does not ask relay {{ $labels.instance }}. `raftkms cluster status -c FILE` on a member shows the link and its error."
 
       - alert: RaftkmsRelayCertificateExpires
         expr: raftkms_relay_certificate_seconds_left < 14 * 86400

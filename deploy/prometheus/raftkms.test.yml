@@ -1,4 +1,4 @@
-# Two cases for each alert: one in which it fires and one in which it does not. `promtool test rules raftkms.test.yml`
+# For each alert, cases in which it fires and cases in which it does not. `promtool test rules raftkms.test.yml`
 rule_files:
   - raftkms.rules.yml
 
@@ -8,11 +8,13 @@ tests:
   - name: "RaftkmsNotSigning: the height stands still"
     interval: 15s
     input_series:
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x20'
       - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
         values: '7+0x20'
       - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="one"}'
         values: '0+0x20'
-      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="one"}'
+      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
         values: '0+0x20'
     alert_rule_test:
       - alertname: RaftkmsNotSigning
@@ -23,11 +25,15 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing signed for 3 minutes. `raftkms cluster status -c FILE` says why; READY means that the node does not ask."
+              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
 
   - name: "not RaftkmsNotSigning: one chain signs, the key of another was moved out"
     interval: 15s
     input_series:
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x20'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="two",address="AB12"}'
+        values: '1+0x20'
       - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
         values: '7+0x20'
       - series: 'raftkms_last_signed_height{job="raftkms",instance="b:26680",chain="one"}'
@@ -40,7 +46,7 @@ tests:
         values: '9+0x20'
       - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="two"}'
         values: '0+0x20'
-      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="two"}'
+      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="two",address="AB12"}'
         values: '1+0x20'
     alert_rule_test:
       - alertname: RaftkmsNotSigning
@@ -50,6 +56,14 @@ tests:
   - name: "RaftkmsNotSigning and RaftkmsNoMember: no member answers, and the series end"
     interval: 15s
     input_series:
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x20 stale'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="moved",address="AB12"}'
+        values: '1+0x20 stale'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="removed",address="AB12"}'
+        values: '1+0x10 stale'
+      - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="removed"}'
+        values: '7+0x20 stale'
       - series: 'up{job="raftkms",instance="a:26680"}'
         values: '1+0x20 0+0x80'
       - series: 'up{job="raftkms",instance="b:26680"}'
@@ -62,7 +76,7 @@ tests:
         values: '7+0x20 stale'
       - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="moved"}'
         values: '0+0x20 stale'
-      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="moved"}'
+      - series: 'raftkms_key_sealed{job="raftkms",instance="a:26680",chain="moved",address="AB12"}'
         values: '1+0x20 stale'
     alert_rule_test:
       - alertname: RaftkmsNotSigning
@@ -73,7 +87,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing signed for 3 minutes. `raftkms cluster status -c FILE` says why; READY means that the node does not ask."
+              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
       - alertname: RaftkmsNoMember
         eval_time: 20m
         exp_alerts:
@@ -82,6 +96,45 @@ tests:
               job: raftkms
             exp_annotations:
               summary: "No member of raftkms answers, so nothing tells whether it signs. Start them; if they run, open their HTTP ports to Prometheus."
+
+  - name: "RaftkmsNotSigning: for a chain that was paused, not for one that is being prepared"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="one"}'
+        values: '7+0x40'
+      - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="one"}'
+        values: '0+0x40'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x40'
+      - series: 'raftkms_key_paused{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x40'
+      - series: 'raftkms_last_signed_height{job="raftkms",instance="a:26680",chain="two"}'
+        values: '0+0x40'
+      - series: 'raftkms_last_signed_round{job="raftkms",instance="a:26680",chain="two"}'
+        values: '0+0x40'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="two",address="AB12"}'
+        values: '1+0x40'
+      - series: 'raftkms_key_paused{job="raftkms",instance="a:26680",chain="two",address="AB12"}'
+        values: '1+0x40'
+      - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="two",state="dialing"}'
+        values: '1+0x40'
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="three",address="AB12"}'
+        values: '0+0x40'
+      - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="three",state="dialing"}'
+        values: '1+0x40'
+    alert_rule_test:
+      - alertname: RaftkmsNotSigning
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
+      - alertname: RaftkmsLinkDown
+        eval_time: 10m
+        exp_alerts: []
 
   - name: "not RaftkmsNoMember: one of two answers"
     interval: 15s
@@ -141,6 +194,87 @@ tests:
       - alertname: RaftkmsVotesRefused
         eval_time: 5m
         exp_alerts: []
+
+  - name: "RaftkmsProposalRefused: one proposal, while votes are signed"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="proposal",outcome="refused"}'
+        values: '0+0x8 1+0x80'
+      - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="prevote",outcome="signed"}'
+        values: '0+1x90'
+      - series: 'raftkms_relay_requests_total{job="relay",instance="node:26679",chain="one",validator="n",kind="proposal",outcome="refused"}'
+        values: '0+0x8 1+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsProposalRefused
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: a proposal was refused, which costs a block. `raftkms cluster status -c FILE` and the log line `refused proposal` say why."
+      - alertname: RaftkmsProposalRefused
+        eval_time: 20m
+        exp_alerts: []
+      - alertname: RaftkmsRawBytesRefused
+        eval_time: 5m
+        exp_alerts: []
+
+  - name: "RaftkmsRawBytesRefused: by a member, while votes are signed"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="raw",outcome="refused"}'
+        values: '0+1x30'
+      - series: 'raftkms_requests_total{job="raftkms",instance="a:26680",chain="one",validator="n",kind="prevote",outcome="signed"}'
+        values: '0+1x30'
+    alert_rule_test:
+      - alertname: RaftkmsRawBytesRefused
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+      - alertname: RaftkmsProposalRefused
+        eval_time: 5m
+        exp_alerts: []
+
+  - name: "RaftkmsRawBytesRefused: by a relay alone"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_requests_total{job="relay",instance="node:26679",chain="one",validator="n",kind="raw",outcome="refused"}'
+        values: '0+1x30'
+    alert_rule_test:
+      - alertname: RaftkmsRawBytesRefused
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: relay
+              chain: one
+            exp_annotations:
+              summary: "one: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+
+  - name: "RaftkmsMissingFromCommits: for one chain it lasts, for another it passes"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="missing_from_commits"}'
+        values: '1+0x40'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="two",state="missing_from_commits"}'
+        values: '1+0x8 stale'
+    alert_rule_test:
+      - alertname: RaftkmsMissingFromCommits
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one: votes are signed, but missing from the commits. Check the peers, the clock and the load of the node; `raftkms cluster status -c FILE` counts the missed blocks."
 
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
@@ -227,6 +361,8 @@ tests:
   - name: "RaftkmsLinkDown: a member dials in vain"
     interval: 15s
     input_series:
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x40'
       - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="one",state="dialing"}'
         values: '1 0 1 0 1+0x20'
       - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="one",state="handshake"}'
@@ -246,6 +382,8 @@ tests:
   - name: "not RaftkmsLinkDown: a link waits for its turn"
     interval: 15s
     input_series:
+      - series: 'raftkms_key_enrolled{job="raftkms",instance="a:26680",chain="one",address="AB12"}'
+        values: '1+0x40'
       - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="one",state="parked"}'
         values: '1+0x20'
       - series: 'raftkms_links_by_state{job="raftkms",instance="a:26680",chain="one",state="dialing"}'
@@ -407,6 +545,24 @@ tests:
             exp_annotations:
               summary: "raftkms refused to sign twice at one position. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
 
+  - name: "RaftkmsConflict: once, and with the chain if a counter names it"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_refusals_total{job="raftkms",instance="a:26680",reason="conflict"}'
+        values: '0+0x8 1+0x20'
+      - series: 'raftkms_unsigned_total{job="raftkms",instance="b:26680",chain="one",code="conflict"}'
+        values: '0+0x8 1+0x20'
+    alert_rule_test:
+      - alertname: RaftkmsConflict
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "raftkms refused to sign twice at one position of one. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
+
   - name: "not RaftkmsConflict: a node that lags asked again"
     interval: 15s
     input_series:
@@ -462,6 +618,25 @@ tests:
               instance: a:26680
             exp_annotations:
               summary: "a:26680: a validator node asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
+
+  - name: "RaftkmsWrongChain: once, and with the chain if a counter names it"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_wrong_chain_total{job="raftkms",instance="a:26680"}'
+        values: '0+0x8 1+0x20'
+      - series: 'raftkms_unsigned_total{job="raftkms",instance="a:26680",chain="one",code="wrong_chain"}'
+        values: '0+0x8 1+0x20'
+    alert_rule_test:
+      - alertname: RaftkmsWrongChain
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              instance: a:26680
+              chain: one
+            exp_annotations:
+              summary: "a:26680: a validator node of one asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
 
   - name: "not RaftkmsWrongChain: that was corrected long ago"
     interval: 15s
@@ -640,6 +815,82 @@ tests:
       - alertname: RaftkmsRelayNotReady
         eval_time: 2m
         exp_alerts: []
+
+  - name: "RaftkmsRelayNotReady, and no alert for each chain: no member answers"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'raftkms_relay_cluster_ready{job="relay",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'raftkms_relay_chain_not_ready{job="relay",instance="node:26679",chain="one",code="members_unreachable"}'
+        values: '1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayNotReady
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: relay
+              instance: node:26679
+            exp_annotations:
+              summary: "Relay node:26679 gets no signatures. Its /readyz says why."
+      - alertname: RaftkmsRelayChainNotReady
+        eval_time: 2m
+        exp_alerts: []
+
+  - name: "RaftkmsRelayChainNotReady: for a chain with a new id, not for a paused one"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_ready{job="relay",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'raftkms_relay_cluster_ready{job="relay",instance="node:26679"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_chain_not_ready{job="relay",instance="node:26679",chain="one",code="wrong_chain"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_chain_not_ready{job="relay",instance="node:26679",chain="two",code="paused"}'
+        values: '1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayChainNotReady
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: relay
+              chain: one
+              instance: node:26679
+            exp_annotations:
+              summary: "Relay node:26679 gets no signatures for one. `raftkms cluster status -c FILE` on a member has the cause and the command that helps."
+      - alertname: RaftkmsRelayNotReady
+        eval_time: 2m
+        exp_alerts: []
+
+  - name: "RaftkmsRelayLinkDown: for a chain in use, not for one that is being prepared"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_relay_cluster_ready{job="relay",instance="node:26679"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_links{job="relay",instance="node:26679"}'
+        values: '2+0x10'
+      - series: 'raftkms_relay_links_admitted{job="relay",instance="node:26679"}'
+        values: '0+0x10'
+      - series: 'raftkms_relay_links_by_state{job="relay",instance="node:26679",chain="one",state="dialing"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_links_by_state{job="relay",instance="node:26679",chain="two",state="parked"}'
+        values: '1+0x10'
+      - series: 'raftkms_relay_chain_not_ready{job="relay",instance="node:26679",chain="two",code="not_enrolled"}'
+        values: '1+0x10'
+    alert_rule_test:
+      - alertname: RaftkmsRelayLinkDown
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: relay
+              chain: one
+              instance: node:26679
+            exp_annotations:
+              summary: "A validator node of one does not ask relay node:26679. `raftkms cluster status -c FILE` on a member shows the link and its error."
 
   - name: "RaftkmsRelayLinkDown"
     interval: 15s

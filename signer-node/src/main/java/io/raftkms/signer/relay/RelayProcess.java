@@ -98,7 +98,7 @@ public final class RelayProcess implements AutoCloseable {
         RelayProcess relay = new RelayProcess(configuration, tls, plan, clock, random);
         try {
             relay.listen(configuration, tls.identity(), clock);
-            relay.connect(version, clock);
+            relay.connect(version, random.nextInt(), clock);
         } catch (RuntimeException failed) {
             relay.close();
             throw failed;
@@ -146,11 +146,15 @@ public final class RelayProcess implements AutoCloseable {
         readiness = new RelayReadiness(configuration.validators(), members, links::status);
     }
 
-    private void connect(String version, Clock clock) {
+    private void connect(String version, int process, Clock clock) {
         links.start();
         members.start(
                 () -> new FromRelay(
-                        version, MemberFacts.Link.of(links.status(), clock.instant()), members.warnings(), instance),
+                        version,
+                        MemberFacts.Link.of(links.status(), clock.instant()),
+                        members.warnings(),
+                        instance,
+                        process),
                 watch::keysChanged);
     }
 

@@ -42,11 +42,13 @@ public final class RelayReports {
      * @param version of its program
      * @param warnings what needs attention, one sentence each
      * @param instance its host name and HTTP port, which tell its copies apart; null from older releases
+     * @param process a random number that it chose at its start; null from older releases
      */
-    public record FromRelay(String version, List<MemberFacts.Link> links, List<String> warnings, String instance) {
+    public record FromRelay(
+            String version, List<MemberFacts.Link> links, List<String> warnings, String instance, Integer process) {
         /** As an older release reports. */
         public FromRelay(String version, List<MemberFacts.Link> links, List<String> warnings) {
-            this(version, links, warnings, null);
+            this(version, links, warnings, null, null);
         }
 
         /**
@@ -72,7 +74,8 @@ public final class RelayReports {
                             .limit(MOST_ENTRIES)
                             .map(FromRelay::plain)
                             .toList(),
-                    said.instance != null && INSTANCE.matcher(said.instance).matches() ? said.instance : null);
+                    said.instance != null && INSTANCE.matcher(said.instance).matches() ? said.instance : null,
+                    said.process);
         }
 
         private static MemberFacts.Link plain(MemberFacts.Link link) {
@@ -203,6 +206,7 @@ public final class RelayReports {
      * @param heardMs time since then
      * @param certificateUntil when its certificate expires, RFC 3339
      * @param instance its host name and HTTP port, as it states them; null if it or the member runs an older release
+     * @param process see {@link FromRelay}
      * @param chains those that its certificate names. An older member passes on only the chains of its links
      * @param title its name where it stands beside members: {@code relay:NAME}, and {@code relay:NAME@WHERE} in a report
      *     with several copies of it
@@ -216,6 +220,7 @@ public final class RelayReports {
             List<MemberFacts.Link> links,
             List<String> warnings,
             String instance,
+            Integer process,
             List<String> chains,
             String title) {
         /** What may tell the copies of a relay apart, the most readable first. */
@@ -241,7 +246,7 @@ public final class RelayReports {
                 String certificateUntil,
                 List<MemberFacts.Link> links,
                 List<String> warnings) {
-            this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null);
+            this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null, null);
         }
 
         /** Whether it was heard in the last seconds; in the JSON too. */
@@ -268,11 +273,22 @@ public final class RelayReports {
         /** The same report, when this time has passed since it was heard. */
         public Relay after(long millis) {
             return new Relay(
-                    name, address, version, millis, certificateUntil, links, warnings, instance, chains, title);
+                    name,
+                    address,
+                    version,
+                    millis,
+                    certificateUntil,
+                    links,
+                    warnings,
+                    instance,
+                    process,
+                    chains,
+                    title);
         }
 
         Relay with(List<MemberFacts.Link> now) {
-            return new Relay(name, address, version, heardMs, certificateUntil, now, warnings, instance, chains, title);
+            return new Relay(
+                    name, address, version, heardMs, certificateUntil, now, warnings, instance, process, chains, title);
         }
 
         /** The newest report on each copy of each relay, by name. */
@@ -286,6 +302,7 @@ public final class RelayReports {
         /** One report for each copy, each with a title of its own. */
         static List<Relay> distinct(List<Relay> reports) {
             Collection<Relay> all = reports.stream()
+                    .map(one -> one.atOneAddress(reports))
                     .collect(Collectors.toMap(
                             Relay::copy,
                             Function.identity(),
@@ -300,6 +317,17 @@ public final class RelayReports {
                             .thenComparing(Relay::address)
                             .thenComparing(Relay::title))
                     .toList();
+        }
+
+        /** A host with several addresses can call each member from another one. */
+        private Relay atOneAddress(List<Relay> reports) {
+            String first = reports.stream()
+                    .filter(one -> process != null && process.equals(one.process) && one.name.equals(name))
+                    .map(Relay::address)
+                    .min(Comparator.naturalOrder())
+                    .orElse(address);
+            return new Relay(
+                    name, first, version, heardMs, certificateUntil, links, warnings, instance, process, chains, title);
         }
 
         /**
@@ -326,7 +354,8 @@ public final class RelayReports {
                     .findFirst()
                     .orElse(WHERE.get(WHERE.size() - 1));
             String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
-            return new Relay(name, address, version, heardMs, certificateUntil, links, warnings, instance, chains, own);
+            return new Relay(
+                    name, address, version, heardMs, certificateUntil, links, warnings, instance, process, chains, own);
         }
     }
 }

@@ -9,6 +9,13 @@ import java.util.Locale;
  * only have chains, members, or a few fixed words as values, so that there are never many series.
  */
 public enum MetricFamily {
+    CLUSTER_HEALTHY(Type.GAUGE, "raftkms_cluster_healthy", "1 if the cluster is healthy, as this member sees it"),
+    CHAIN_STATE(
+            Type.GAUGE,
+            "raftkms_chain_state",
+            "1 for the present state of each chain, as in `cluster status`",
+            "chain",
+            "state"),
     LAST_SIGNED_HEIGHT(
             Type.GAUGE,
             "raftkms_last_signed_height",

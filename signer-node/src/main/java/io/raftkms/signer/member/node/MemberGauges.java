@@ -12,6 +12,7 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.OwnProgram;
+import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.audit.AuditLog;
 import io.raftkms.signer.member.metrics.LinkGauges;
@@ -173,6 +174,19 @@ final class MemberGauges {
             last.merge(state.key().chainId(), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
         }
         return last;
+    }
+
+    /** The two answers of the status: whether the cluster is healthy, and whether each chain signs. */
+    void ofStatus(Supplier<ClusterReport> status) {
+        metrics.gauge(
+                MetricFamily.CLUSTER_HEALTHY.series(),
+                () -> status.get().health().healthy() ? 1 : 0);
+        metrics.gauges(
+                MetricFamily.CHAIN_STATE,
+                readings -> status.get()
+                        .chains()
+                        .forEach(chain -> readings.add(
+                                1, chain.chainId(), chain.chainState().word())));
     }
 
     void ofLinks(Supplier<List<LinkStatus>> links) {

@@ -126,6 +126,7 @@ final class RelayCalls {
                 said.links(),
                 warnings,
                 said.instance(),
+                said.process(),
                 identity.chains(),
                 null);
         heard.remove(relay.copy());

@@ -34,6 +34,14 @@ class RelayReportsTest {
     }
 
     @Test
+    void oneProcessThatCallsFromSeveralAddressesIsOneCopy() {
+        assertThat(titles(relay("10.0.0.5", "val-1:26679", 0, 7), relay("192.168.1.5", "val-1:26679", 0, 7)))
+                .containsExactly("relay:node");
+        assertThat(titles(relay("10.0.0.5", "val-1:26679", 0, 7), relay("192.168.1.5", "val-1:26679", 0, 8)))
+                .hasSize(2);
+    }
+
+    @Test
     void copiesOnOneHostAreToldApart() {
         assertThat(titles(relay("10.0.0.5", "val-1:26679", 0), relay("10.0.0.5", "val-1:40001", 0)))
                 .containsExactly("relay:node@val-1:26679", "relay:node@val-1:40001");
@@ -76,7 +84,7 @@ class RelayReportsTest {
     void relayCannotPutControlCharactersIntoTheStatus() {
         Unsigned said = new Unsigned("\u001b[2J", "a\nb", "\n", true, 1, -5, null, null, false, null);
         byte[] report = AdminJson.bytes(
-                new FromRelay("1", List.of(link(new LinkReasons("\n", said, null, null))), List.of(), "host\n:1"));
+                new FromRelay("1", List.of(link(new LinkReasons("\n", said, null, null))), List.of(), "host\n:1", 1));
 
         FromRelay read = FromRelay.read(report, List.of("chain-1"));
 
@@ -94,6 +102,10 @@ class RelayReportsTest {
     }
 
     private static Relay relay(String address, String instance, long heardMs) {
+        return relay(address, instance, heardMs, null);
+    }
+
+    private static Relay relay(String address, String instance, long heardMs, Integer process) {
         return new Relay(
                 "node",
                 address,
@@ -103,6 +115,7 @@ class RelayReportsTest {
                 List.of(link(LinkReasons.NONE)),
                 List.of(),
                 instance,
+                process,
                 null,
                 null);
     }

@@ -2,6 +2,7 @@ package io.raftkms.signer.member.metrics;
 
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.signer.common.PhaseTimes.Phase;
+import io.raftkms.signer.member.admin.ChainState;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import io.raftkms.signer.relay.RelayMetrics;
@@ -80,7 +81,11 @@ final class MetricsPage {
         row(page, "`outcome`", words(Outcome.values(), MetricsPage::word));
         row(page, "`reason`", words(RefusalReason.values(), MetricsPage::word));
         row(page, "`phase`", words(Phase.values(), Phase::text));
-        row(page, "`state`", words(LinkState.values(), LinkState::text));
+        row(
+                page,
+                "`state`",
+                "of a link: " + words(LinkState.values(), LinkState::text) + "; of a [chain](status.md): "
+                        + words(ChainState.values(), ChainState::word));
         return page.toString();
     }
 

@@ -94,7 +94,7 @@ class RelayCallsTest {
 
         calls.answer(
                 new RelayCaller(identity, "10.0.0.5"),
-                AdminJson.bytes(new FromRelay("1", Collections.nCopies(200, link), List.of(), "val-1:26679")));
+                AdminJson.bytes(new FromRelay("1", Collections.nCopies(200, link), List.of(), "val-1:26679", 1)));
 
         assertThat(calls.relays()).singleElement().satisfies(relay -> {
             assertThat(relay.links()).hasSize(200);

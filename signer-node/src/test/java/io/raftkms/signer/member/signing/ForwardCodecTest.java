@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.RequestCodec;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
@@ -35,6 +36,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Messages between members. Each jqwik test runs on an instance of its own, as in JUnit. */
@@ -157,6 +159,32 @@ class ForwardCodecTest {
     @Property(tries = 1000)
     void garbageReplyIsAFormatErrorOrAReplyAndNothingElse(@ForAll byte[] garbage) {
         assertThat(decodesOrNot(garbage)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(ReasonCode.class)
+    void everyCodeSurvivesTheWireWhateverItsSentence(ReasonCode code) throws Exception {
+        Reason refusal = new Reason(code, "height regression", Optional.of(HeightRoundStep.endOf(7)));
+        SignatureResult unanswered = new SignatureResult.Unanswered(code.because("one", "two"));
+
+        for (SignatureResult result :
+                List.of(new SignatureResult.Refused(refusal), SignatureResult.Refused.byMember(refusal), unanswered)) {
+            assertThat(ForwardCodec.decodeResult(ForwardCodec.encode(result))).isEqualTo(result);
+        }
+    }
+
+    @Test
+    void refusalOfAnOlderLeaderGetsItsCodeAndLosesItsAdvice() throws Exception {
+        String sentence = "height is too far above the last one: asked 5000/0/prevote, last height 0";
+        byte[] reply = ForwardedReply.newBuilder()
+                .setRefused(ForwardedReply.Refused.newBuilder()
+                        .setDescription(sentence + "; if the chain really is there, run: raftkms state raise"))
+                .build()
+                .toByteArray();
+
+        assertThat(ForwardCodec.decodeResult(reply))
+                .isEqualTo(new SignatureResult.Refused(
+                        new Reason(ReasonCode.BEYOND_JUMP_LIMIT, sentence, Optional.of(HeightRoundStep.endOf(0)))));
     }
 
     @Test
