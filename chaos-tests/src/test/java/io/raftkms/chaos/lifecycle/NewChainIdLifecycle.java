@@ -61,8 +61,8 @@ class NewChainIdLifecycle {
                 .orElseThrow()
                 .strip();
         String[] words = command.replace("raftkms ", "")
-                .replace("-c FILE ", "")
-                .replace("--out FILE", "--out " + out + " --yes")
+                .replaceFirst("-c \\S+ ", "")
+                .replaceFirst("--out \\S+", "--out " + out + " --yes")
                 .split(" ");
         return cluster.onLeader(words);
     }

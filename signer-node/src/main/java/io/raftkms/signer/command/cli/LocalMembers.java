@@ -109,7 +109,9 @@ final class LocalMembers implements AutoCloseable {
         }
         for (String name : names()) {
             Optional<String> why = status(name)
-                    .map(own -> own.ready() ? "" : "is not ready: " + own.cause())
+                    .map(own -> own.unready()
+                            .map(fault -> "is not ready: " + fault.cause())
+                            .orElse(""))
                     .or(() -> Optional.of("does not run"))
                     .filter(reason -> !reason.isEmpty());
             if (why.isPresent()) {

@@ -5,6 +5,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.ChainRpc;
 import io.raftkms.signer.common.rpc.ChainSignatures;
 import io.raftkms.signer.common.rpc.Commit;
@@ -384,7 +385,8 @@ final class ChainCommits {
 
     private List<String> describe() {
         List<String> lines = new ArrayList<>();
-        alarms.values().forEach(alarm -> lines.add("ALARM: " + alarm.sentence()));
+        alarms.values()
+                .forEach(alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo()));
         keys.values().forEach(key -> key.attendance().warning().ifPresent(text -> lines.add("WARNING: " + text)));
         searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
         trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why)));

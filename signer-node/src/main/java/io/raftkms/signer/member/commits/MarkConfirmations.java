@@ -9,6 +9,7 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.config.ChainSettings;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.ChainRpc;
 import io.raftkms.signer.member.commits.MarkConfirmation.Progress;
 import java.net.URI;
@@ -121,7 +122,9 @@ public final class MarkConfirmations {
                         .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
                         .map(progress -> "WARNING: chain " + entry.getKey().chainId()
                                 + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
-        return Stream.concat(alarms.values().stream().map(alarm -> "ALARM: " + alarm), blocked)
+        Stream<String> copied =
+                alarms.values().stream().map(alarm -> "ALARM: " + alarm + ". " + MessageCode.COPIED_KEY.toDo());
+        return Stream.concat(copied, blocked)
                 .toList();
     }
 

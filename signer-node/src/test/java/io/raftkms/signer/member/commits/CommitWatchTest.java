@@ -23,6 +23,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.common.config.ChainSettings.KeyFormat;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.FakeNode;
 import io.raftkms.signer.member.metrics.SignerMetrics;
 import io.raftkms.signer.member.signing.Requests;
@@ -107,7 +108,9 @@ class CommitWatchTest {
 
         String sentence = "RK-2515 chain chain-1: the commit of block %d has a signature of %s"
                 + " that this cluster did not make";
-        assertThat(watch.warnings()).containsExactly("ALARM: " + sentence.formatted(SETTLED + 1, address));
+        assertThat(watch.warnings())
+                .containsExactly(
+                        "ALARM: " + sentence.formatted(SETTLED + 1, address) + ". " + MessageCode.COPIED_KEY.toDo());
         assertThat(lines.list)
                 .singleElement()
                 .satisfies(line -> assertThat(line.getLevel()).isEqualTo(Level.ERROR))
