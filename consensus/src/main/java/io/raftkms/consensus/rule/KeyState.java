@@ -98,6 +98,11 @@ public record KeyState(
         return seal.isPresent() && !seal.get().lifted();
     }
 
+    /** True if the key is paused at every height above its mark. */
+    public boolean paused() {
+        return pause.filter(one -> one.covers(mark.nextHeight())).isPresent();
+    }
+
     /** True if the key was enrolled on a new chain and has no reservation yet. */
     public boolean untouched() {
         return enrolment instanceof Enrolment.NewChain

@@ -1,5 +1,7 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.command.cli.Terminal.Question;
 import io.raftkms.signer.command.rpc.HaltedChain;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.message.CommandException;
@@ -9,9 +11,11 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +24,7 @@ import java.util.stream.Stream;
  */
 final class ChainReading {
     private static final Duration CALL = Duration.ofSeconds(3);
+    private static final int TRIES = 3;
 
     private final Optional<ChainRpc> chain;
     private final Clock clock;
@@ -51,18 +56,88 @@ final class ChainReading {
                 chainId, Stream.concat(given.stream(), configured).toList(), clock, say);
     }
 
+    ChainReading withoutAddresses() {
+        return new ChainReading("", List.of(), clock, say);
+    }
+
     /** Empty also if the chain cannot be read. */
     <T> Optional<T> read(Read<T> read) {
         try {
-            return chain.isPresent() ? read.from(chain.get()) : Optional.empty();
+            return tryRepeatedly(read);
         } catch (IOException e) {
-            say.accept("note: it is not known whether chain "
-                    + chain.orElseThrow().chainId() + " is halted: " + e.getMessage());
+            say.accept("note: the mark is not checked against chain "
+                    + chain.orElseThrow().chainId() + ": " + e.getMessage());
             return Optional.empty();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.WATCH_NOT_DONE, "it was interrupted", e);
         }
+    }
+
+    /** An address may stand for several nodes, of which one fails or lags. */
+    private <T> Optional<T> tryRepeatedly(Read<T> read) throws IOException {
+        for (int tried = 1; chain.isPresent(); tried++) {
+            try {
+                return read.from(chain.get());
+            } catch (IOException e) {
+                if (tried == TRIES) {
+                    throw e;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(MessageCode.WATCH_NOT_DONE, "it was interrupted", e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Refuses a mark below a vote that a node has of the key for the height that is being decided. No commit has such a
+     * vote yet.
+     *
+     * @param address of the key, upper-case hex
+     * @param required whether votes that cannot be read refuse the command too
+     * @param next what to do once no other signer runs, given the last vote
+     */
+    void requireNoVoteAbove(
+            HeightRoundStep mark, String address, boolean required, Function<HeightRoundStep, String> next) {
+        Read<HeightRoundStep> lastVote = rpc -> {
+            long newest = rpc.status().height();
+            return newest == 0
+                    ? Optional.empty()
+                    : HaltedChain.votesAbove(rpc, newest).votesOf(address).stream()
+                            .max(Comparator.naturalOrder());
+        };
+        Optional<HeightRoundStep> last;
+        try {
+            last = required ? tryRepeatedly(lastVote) : read(lastVote);
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.WATCH_NOT_DONE,
+                    "the votes for the halted height cannot be read: " + e.getMessage() + "; nothing was changed",
+                    "Give the address of another node with --rpc. If you have none, and know what the key has signed,"
+                            + " add --ignore-rpc.");
+        }
+        last.filter(vote -> vote.compareTo(mark) > 0).ifPresent(vote -> {
+            throw new CommandException(
+                    MessageCode.MARK_BELOW_SIGNATURE,
+                    "a node of chain " + chain.orElseThrow().chainId() + " has a vote of " + address + " at " + vote
+                            + ", but the key would sign above " + mark.asMark() + "; nothing was changed",
+                    "stop every other signer of the key; then " + next.apply(vote));
+        });
+    }
+
+    /**
+     * Warns before a mark closes the height at which the chain is halted, and asks if there is a terminal.
+     *
+     * @param address of the key, if it is known
+     * @param instead what to do if the chain waits for this validator
+     */
+    void warnIfHaltedBelow(HeightRoundStep mark, Optional<String> address, String instead) {
+        haltedUpTo(mark.height()).filter(halted -> halted.isClosedBy(mark)).ifPresent(halted -> {
+            say.accept("warning: " + halted.warning(address) + ". " + instead);
+            if (System.console() != null) {
+                new Question(MessageCode.HALT_NOT_CONFIRMED, null)
+                        .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
+            }
+        });
     }
 
     /** The chain, if it is halted at or below this height. Takes a block time or a few seconds only if it may be. */

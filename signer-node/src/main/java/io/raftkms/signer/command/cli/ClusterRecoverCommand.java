@@ -295,11 +295,9 @@ final class ClusterRecoverCommand extends NewClusterCommand {
         }
         floors.keys().stream()
                 .filter(key -> !key.sealed() && key.key().chainId().equals(chainId))
-                .forEach(key -> WaitingChain.warnIfClosed(
-                        chain,
+                .forEach(key -> chain.warnIfHaltedBelow(
                         key.floor(),
                         Optional.of(address(key.key())),
-                        this::say,
                         "In that case remove what this command writes, and run it again with --chain-waits."));
         return floors;
     }

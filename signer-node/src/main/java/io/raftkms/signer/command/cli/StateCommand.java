@@ -190,12 +190,12 @@ public final class StateCommand extends CommandGroup {
         private void warnIfHalted(Configuration configuration) {
             if (start.floor != null) {
                 Floor floor = start.floor;
-                WaitingChain.warnIfClosed(
-                        ChainReading.of(configuration, key.chainId(), List.of(), environment.clock(), this::say),
-                        LedgerCommands.usage(() -> LedgerCommands.position(floor.height, floor.round, floor.step)),
-                        Optional.empty(),
-                        this::say,
-                        "In that case import the old signer's state file with --chain-waits.");
+                ChainReading.of(configuration, key.chainId(), List.of(), environment.clock(), this::say)
+                        .warnIfHaltedBelow(
+                                LedgerCommands.usage(
+                                        () -> LedgerCommands.position(floor.height, floor.round, floor.step)),
+                                Optional.empty(),
+                                "In that case import the old signer's state file with --chain-waits.");
             }
         }
 

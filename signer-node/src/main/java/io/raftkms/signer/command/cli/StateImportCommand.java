@@ -1,12 +1,14 @@
 package io.raftkms.signer.command.cli;
 
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.StateFile;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.command.cli.GivenStateFiles.Given;
 import io.raftkms.signer.command.cli.StateCommand.KeyOption;
 import io.raftkms.signer.command.cli.Terminal.Question;
@@ -29,7 +31,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +56,8 @@ import picocli.CommandLine.Parameters;
             "32:no leader within 10 s, or the outcome is unknown"
         })
 final class StateImportCommand extends BaseCommand {
+    private static final String PATH = "/v1/state/import";
+
     /** A move takes less than an hour. */
     private static final Duration OLD = Duration.ofDays(1);
 
@@ -82,11 +85,8 @@ final class StateImportCommand extends BaseCommand {
     @Option(names = "--dry-run", description = "Only show what would be done; works on any member.")
     private boolean dryRun;
 
-    @Option(names = "--chain-waits", description = WaitingChain.DESCRIPTION)
-    private boolean chainWaits;
-
-    @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
-    private boolean yes;
+    @Mixin
+    private WaitingChain.Options chainWaits;
 
     @Mixin
     private WatchOption watch;
@@ -127,8 +127,7 @@ final class StateImportCommand extends BaseCommand {
             Optional<Handover.Keys> handedOver = Handover.containing(file, content);
             String to = handedOver.map(Handover.Keys::clusterId).orElse(null);
             Optional<Duration> age = age(content);
-            EnrolmentReport plan =
-                    connection.post("/v1/state/import", request(content, to, true), EnrolmentReport.class);
+            EnrolmentReport plan = connection.post(PATH, request(content, to, true), EnrolmentReport.class);
             if (!plan.already()) {
                 handedOver.ifPresent(
                         keys -> keys.requireFresh(environment.clock().instant()));
@@ -154,13 +153,13 @@ final class StateImportCommand extends BaseCommand {
             boolean shown = confirm(plan, file, age);
             watch.watch(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()));
             watch.requireAbove(plan);
-            EnrolmentReport report = enrol(connection, request(content, to, false), there);
+            EnrolmentReport report = enrol(connection, plan, request(content, to, false), there);
             result.print(report, out -> {
                 if (!shown) {
                     out.println(described(report, file, age));
                 }
                 StateCommand.print(report, out);
-                if (chainWaits) {
+                if (chainWaits.given()) {
                     out.println(WaitingChain.RESTART);
                 }
             });
@@ -168,19 +167,31 @@ final class StateImportCommand extends BaseCommand {
         return ExitCode.OK.code();
     }
 
-    private EnrolmentReport enrol(MemberConnection connection, ImportRequest request, UnaryOperator<String> there) {
-        Supplier<EnrolmentReport> imported =
-                () -> connection.onLeader("/v1/state/import", request, EnrolmentReport.class, there);
-        if (!chainWaits) {
-            return confirmed(connection, imported.get());
-        }
+    private EnrolmentReport enrol(
+            MemberConnection connection, EnrolmentReport plan, ImportRequest request, UnaryOperator<String> there) {
         ChainReading chain = ChainReading.of(
                 connection.configuration(), key.chainId(), watch.addresses(), environment.clock(), this::say);
-        WaitingChain waiting = new WaitingChain(connection, key, chain, this::say);
-        Optional<HeightRoundStep> below = waiting.floor(yes);
-        EnrolmentReport report = imported.get();
+        HeightRoundStep mark = plan.mark().position();
+        String address =
+                ConsensusAddress.of(ConsensusPublicKey.ofHex(plan.publicKey())).hex();
+        if (!chainWaits.given()) {
+            // Right above a first mark the key signs at once.
+            if (plan.action().equals(EnrolmentReport.ENROL) && !plan.already()) {
+                chain.requireNoVoteAbove(
+                        mark, address, false, vote -> "copy the state file that the last one wrote, and import that");
+            }
+            return confirmed(connection, connection.onLeader(PATH, request, EnrolmentReport.class, there));
+        }
+        WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
+        Optional<Long> found = waiting.height();
+        HeightRoundStep floor =
+                found.map(height -> HeightRoundStep.endOf(height - 1)).orElse(mark);
+        waiting.check(floor, mark, address);
+        // Without another source, the chain waits right after the file's last vote.
+        waiting.ask(found.orElse(mark.step() == Step.PRECOMMIT ? mark.height() + 1 : mark.height()));
+        EnrolmentReport report = connection.onLeader(PATH, request, EnrolmentReport.class, there);
         say("The file is imported.");
-        return report.at(waiting.raise(below.orElse(report.mark().position())).mark());
+        return report.at(waiting.raise(floor).mark());
     }
 
     /** Gives the addresses of {@code --rpc} to the leader. The import is done, whatever becomes of that. */
@@ -208,7 +219,7 @@ final class StateImportCommand extends BaseCommand {
     /** The key that the member would enrol from this file. */
     private ConsensusPublicKey publicKey(MemberConnection connection, Given file) {
         return ConsensusPublicKey.ofHex(connection
-                .post("/v1/state/import", request(file.content(), null, true), EnrolmentReport.class)
+                .post(PATH, request(file.content(), null, true), EnrolmentReport.class)
                 .publicKey());
     }
 
@@ -217,7 +228,7 @@ final class StateImportCommand extends BaseCommand {
         return "raftkms state import -c " + configuration + key.arguments()
                 + (raise ? " --raise" : "")
                 + (neverUsedElsewhere ? " --never-used-elsewhere" : "")
-                + (chainWaits ? " --chain-waits" : "")
+                + chainWaits.arguments()
                 + " --old-signer-stopped" + watch.arguments() + " " + Text.shellWord(file);
     }
 

@@ -4,7 +4,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.command.cli.StateCommand.KeyOption;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.message.CommandException;
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
 import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
@@ -12,6 +11,7 @@ import io.raftkms.signer.member.admin.LedgerCommands;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -48,11 +48,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
     private String step;
 
-    @Option(names = "--chain-waits", description = WaitingChain.DESCRIPTION)
-    private boolean chainWaits;
-
-    @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
-    private boolean yes;
+    @Mixin
+    private WaitingChain.Options chainWaits;
 
     @Option(
             names = "--rpc",
@@ -66,7 +63,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
 
     @Override
     protected void check(Configuration configuration) {
-        require(height != null || chainWaits, "give --height, or --chain-waits if the chain is halted");
+        require(height != null || chainWaits.given(), "give --height, or --chain-waits if the chain is halted");
         require((round == null) == (step == null), "--round and --step go together");
         require(round == null || height != null, "--round and --step need --height");
         key.requireConfigured(configuration);
@@ -76,18 +73,21 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     protected MarkReport ask(MemberConnection connection) {
         Configuration configuration = connection.configuration();
         ChainReading chain = ChainReading.of(configuration, key.chainId(), rpc, environment.clock(), this::say);
-        if (chainWaits) {
-            WaitingChain waiting = new WaitingChain(connection, key, chain, this::say);
-            return waiting.raise(
-                    height != null ? position() : waiting.floor(yes).orElseThrow(this::noHeight));
+        Optional<LedgerReport.Key> enrolled = key.in(connection.ledger());
+        if (chainWaits.given()) {
+            WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
+            HeightRoundStep floor = height != null
+                    ? position()
+                    : HeightRoundStep.endOf(waiting.height().orElseThrow(this::noHeight) - 1);
+            enrolled.ifPresent(one -> waiting.check(floor, reached(one), one.address()));
+            if (height == null) {
+                waiting.ask(floor.nextHeight());
+            }
+            return waiting.raise(floor);
         }
         HeightRoundStep mark = position();
-        WaitingChain.warnIfClosed(
-                chain,
-                mark,
-                key.in(connection.ledger()).map(LedgerReport.Key::address),
-                this::say,
-                "In that case give --chain-waits, not --height.");
+        chain.warnIfHaltedBelow(
+                mark, enrolled.map(LedgerReport.Key::address), "In that case give --chain-waits, not --height.");
         return connection.onLeader(
                 "/v1/state/raise",
                 RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
@@ -95,15 +95,21 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
                 file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
     }
 
+    /** A vote that was guessed here may have been signed here. */
+    private static HeightRoundStep reached(LedgerReport.Key key) {
+        return (key.guesses() == null
+                        ? key.mark()
+                        : key.guesses().get(key.guesses().size() - 1).at())
+                .position();
+    }
+
     private HeightRoundStep position() {
         return LedgerCommands.usage(() -> LedgerCommands.position(height, round, step));
     }
 
     private CommandException noHeight() {
-        return new CommandException(
-                MessageCode.CHAIN_NOT_WAITING,
-                "nothing shows that chain " + key.chainId()
-                        + " is halted: no request of its node was refused, and no RPC address shows a halt");
+        return WaitingChain.notWaiting("nothing shows that chain " + key.chainId()
+                + " is halted: no request of its node was refused, and no RPC address shows a halt");
     }
 
     @Override
@@ -112,7 +118,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
         if (report.note() != null) {
             out.println("note: " + report.note());
         }
-        if (chainWaits) {
+        if (chainWaits.given()) {
             out.println(WaitingChain.RESTART);
         }
     }

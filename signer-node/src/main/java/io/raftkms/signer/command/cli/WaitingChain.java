@@ -7,86 +7,121 @@ import io.raftkms.signer.command.rpc.HaltedChain;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.message.PositionText;
-import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
 import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
-import java.util.Comparator;
+import io.raftkms.signer.member.signing.LinkStatus.LinkState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import picocli.CommandLine.Option;
 
 /**
  * What {@code --chain-waits} does. The operator states that the chain is halted and waits for this validator, and that
  * nobody has signed with the key at that height above the mark. The key then signs there although its mark is unconfirmed.
- * Whatever RPC shows against that statement refuses the command.
+ * Whatever RPC shows against that statement refuses the command before anything changes.
  */
 final class WaitingChain {
-    /** The option, as every command that has it describes it. */
-    static final String DESCRIPTION =
-            "State that the chain is halted and waits for this validator, and that nobody has signed with the key at"
-                    + " that height. The key then signs there before the mark is confirmed. Restart the validator node"
-                    + " afterwards.";
-
     /** The last line of a command that has succeeded. */
     static final String RESTART = "Restart the validator node now: it never repeats a request that was refused.";
 
     private final MemberConnection connection;
     private final KeyOption key;
+    private final Options options;
     private final ChainReading chain;
     private final Consumer<String> say;
 
-    WaitingChain(MemberConnection connection, KeyOption key, ChainReading chain, Consumer<String> say) {
+    /** {@code --chain-waits}, and the options that go with it. */
+    static final class Options {
+        @Option(
+                names = "--chain-waits",
+                description = "State that the chain is halted and waits for this validator, and that nobody has signed"
+                        + " with the key at that height. The key then signs there before the mark is confirmed. Restart"
+                        + " the validator node afterwards.")
+        private boolean chainWaits;
+
+        @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
+        private boolean yes;
+
+        @Option(
+                names = "--ignore-rpc",
+                description = "Do not check --chain-waits against RPC. Give this only if the RPC node is stuck, or does"
+                        + " not serve /consensus_state.")
+        private boolean ignoreRpc;
+
+        boolean given() {
+            return chainWaits;
+        }
+
+        /** The same options as command line arguments, to run the command on another member. */
+        String arguments() {
+            return (chainWaits ? " --chain-waits" : "") + (ignoreRpc ? " --ignore-rpc" : "");
+        }
+    }
+
+    WaitingChain(
+            MemberConnection connection, KeyOption key, Options options, ChainReading chain, Consumer<String> say) {
         this.connection = connection;
         this.key = key;
-        this.chain = chain;
+        this.options = options;
+        this.chain = options.ignoreRpc ? chain.withoutAddresses() : chain;
         this.say = say;
     }
 
     /**
-     * Finds the height at which the chain waits, shows it, and asks the operator. RPC and the refused request can both be
-     * behind the chain, and never ahead of it, so the higher one counts.
+     * Finds the height at which the chain waits, from RPC and from refused requests.
      *
-     * @param yes whether the operator has confirmed in advance
-     * @return the end of the height below; empty if neither source shows a height
+     * @return empty if neither shows a height
+     * @throws CommandException if they show several heights, since one of them is from a node that lags or has forked
      */
-    Optional<HeightRoundStep> floor(boolean yes) {
-        Optional<Long> read = chain.haltedUpTo(Long.MAX_VALUE).map(HaltedChain::waitsAt);
-        Optional<Long> refused = refusedHeight();
-        read.ifPresent(height -> say.accept("RPC shows chain " + key.chainId() + " halted at height " + height + "."));
-        refused.ifPresent(height -> say.accept("The validator node was last refused at height " + height + "."));
-        Optional<Long> found = Stream.concat(read.stream(), refused.stream()).max(Comparator.naturalOrder());
-        found.ifPresent(height -> {
-            requireNotPassed(height);
-            if (!yes) {
-                ask(height);
-            }
+    Optional<Long> height() {
+        SortedSet<Long> heights = new TreeSet<>();
+        chain.haltedUpTo(Long.MAX_VALUE).map(HaltedChain::waitsAt).ifPresent(height -> {
+            say.accept("RPC shows chain " + key.chainId() + " halted at height " + height + ".");
+            heights.add(height);
         });
-        return found.map(height -> HeightRoundStep.endOf(height - 1));
+        for (long height : refusedHeights()) {
+            say.accept("A validator node was last refused at height " + height + ".");
+            heights.add(height);
+        }
+        if (heights.size() > 1) {
+            throw notWaiting("the nodes of chain " + key.chainId() + " are at different heights: " + heights);
+        }
+        return heights.stream().findFirst();
     }
 
-    private Optional<Long> refusedHeight() {
+    private List<Long> refusedHeights() {
         ClusterReport report = connection.status();
         Stream<MemberFacts.Link> direct = report.members().stream()
                 .filter(member -> member.facts() != null && member.facts().links() != null)
                 .flatMap(member -> member.facts().links().stream());
         return Stream.concat(direct, report.relays().stream().flatMap(relay -> relay.links().stream()))
                 .filter(link -> link.chainId().equals(key.chainId()))
+                .filter(link -> LinkState.ADMITTED.text().equals(link.state()))
                 .filter(link -> link.answers() != null
                         && link.answers().refused()
                         && link.answers().failures() > 0)
-                .min(Comparator.comparing(link -> link.answers().failedMs()))
-                .flatMap(link -> PositionText.read(link.lastAsked()))
-                .map(HeightRoundStep::height);
+                .flatMap(link -> PositionText.read(link.lastAsked()).stream())
+                .map(HeightRoundStep::height)
+                .distinct()
+                .toList();
     }
 
-    private static void ask(long height) {
+    /** Lets the operator confirm a height that the command has found. */
+    void ask(long height) {
+        if (options.yes) {
+            return;
+        }
         Question question = new Question(MessageCode.HALT_NOT_CONFIRMED, "--yes");
         question.console()
                 .printf(
-                        "If the chain is past this height, or another signer has signed there, the key can sign twice.%n");
+                        "If the chain is past height %d, or another signer has signed there, the key can sign twice.%n",
+                        height);
         question.require(
                 String.valueOf(height),
                 "Check the height in a block explorer, and type it if the chain waits there: ",
@@ -94,14 +129,41 @@ final class WaitingChain {
     }
 
     /**
-     * Lets the key sign right above a floor, or right above its mark if that is in the same height.
+     * Checks a floor against RPC.
      *
-     * @throws CommandException if RPC shows that the chain has gone on, or a vote of the key above the resulting mark
+     * @param mark the highest position that the key has here; it counts if it is above the floor
+     * @param address of the key, upper-case hex
+     * @throws CommandException if the chain waits at another height, if a node has a vote of the key above both positions,
+     *     or if a node answers but its votes cannot be read
      */
-    MarkReport raise(HeightRoundStep floor) {
+    void check(HeightRoundStep floor, HeightRoundStep mark, String address) {
         long height = floor.nextHeight();
-        requireNotPassed(height);
-        key.in(connection.ledger()).ifPresent(enrolled -> requireNoVoteAbove(floor, enrolled));
+        Optional<Long> newest = chain.read(rpc -> Optional.of(rpc.status().height()));
+        if (newest.isEmpty()) {
+            return;
+        }
+        if (newest.get() >= height) {
+            throw notWaiting(
+                    "chain " + key.chainId() + " does not wait at height " + height + ": it has block " + newest.get());
+        }
+        chain.haltedUpTo(floor.height())
+                .filter(halted -> halted.isClosedBy(floor))
+                .ifPresent(halted -> {
+                    throw notWaiting("chain " + key.chainId() + " does not wait at height " + height
+                            + ": it is halted at " + halted.waitsAt() + ", where the key could then never vote");
+                });
+        chain.requireNoVoteAbove(
+                Collections.max(List.of(floor, mark)),
+                address,
+                true,
+                last ->
+                        "import the state file that the last one wrote, with --chain-waits. If that file is lost, the key"
+                                + " is enrolled, and that vote was the last one: "
+                                + line(Text.shellWord(connection.configuration().file()), last));
+    }
+
+    /** Lets the key sign right above a floor, or right above its mark if that is in the same height. */
+    MarkReport raise(HeightRoundStep floor) {
         return connection.onLeader(
                 "/v1/state/raise",
                 RaiseRequest.of(key.chainId(), key.publicKey(), floor, true),
@@ -109,62 +171,11 @@ final class WaitingChain {
                 file -> line(file, floor));
     }
 
-    private void requireNotPassed(long height) {
-        chain.read(rpc -> Optional.of(rpc.status().height()))
-                .filter(newest -> newest >= height)
-                .ifPresent(newest -> {
-                    throw new CommandException(
-                            MessageCode.CHAIN_NOT_WAITING,
-                            "chain " + key.chainId() + " does not wait at height " + height + ": it has block "
-                                    + newest);
-                });
-    }
-
-    private void requireNoVoteAbove(HeightRoundStep floor, LedgerReport.Key enrolled) {
-        // A vote that was guessed here may have been signed here.
-        Stream<LedgerReport.Mark> guessed = enrolled.guesses() == null
-                ? Stream.empty()
-                : enrolled.guesses().stream().map(LedgerReport.Guessed::at);
-        HeightRoundStep mark = Stream.concat(
-                        Stream.of(floor, enrolled.mark().position()), guessed.map(LedgerReport.Mark::position))
-                .max(Comparator.naturalOrder())
-                .orElseThrow();
-        List<HeightRoundStep> votes = chain.read(rpc -> rpc.status().height() == 0
-                        ? Optional.empty()
-                        : Optional.of(rpc.consensusState().votesOf(enrolled.address())))
-                .orElse(List.of());
-        if (!votes.isEmpty() && votes.get(votes.size() - 1).compareTo(mark) > 0) {
-            HeightRoundStep last = votes.get(votes.size() - 1);
-            throw new CommandException(
-                    MessageCode.MARK_BELOW_SIGNATURE,
-                    "a node of chain " + key.chainId() + " has a vote of " + enrolled.address() + " at " + last
-                            + ", but the key would sign above " + mark.asMark() + "; nothing was changed",
-                    "stop every other signer of the key; then import the state file that the last one wrote, with"
-                            + " --raise --chain-waits. If that file is lost, and that vote was the last one: "
-                            + line(Text.shellWord(connection.configuration().file()), last));
-        }
-    }
-
     private String line(String file, HeightRoundStep floor) {
-        return "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(floor) + " --chain-waits";
+        return "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(floor) + options.arguments();
     }
 
-    /**
-     * Warns before a mark closes the height at which a chain is halted.
-     *
-     * @param address of the key, if it is known
-     * @param instead what to do if the chain waits for this validator
-     */
-    static void warnIfClosed(
-            ChainReading chain, HeightRoundStep mark, Optional<String> address, Consumer<String> say, String instead) {
-        chain.haltedUpTo(mark.height())
-                .filter(halted -> halted.isClosedBy(mark))
-                .ifPresent(halted -> {
-                    say.accept("warning: " + halted.warning(address) + ". " + instead);
-                    if (System.console() != null) {
-                        new Question(MessageCode.HALT_NOT_CONFIRMED, null)
-                                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
-                    }
-                });
+    static CommandException notWaiting(String why) {
+        return new CommandException(MessageCode.CHAIN_NOT_WAITING, why);
     }
 }

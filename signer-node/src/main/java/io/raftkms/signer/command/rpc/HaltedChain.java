@@ -49,11 +49,25 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
             }
             TimeUnit.MILLISECONDS.sleep(BETWEEN_READS.toMillis());
         }
-        ValidatorSet validators = chain.validators();
-        ConsensusState votes = chain.consensusState(validators);
+        ConsensusState votes = votesAbove(chain, newest.height());
         return votes.isIdle() || votes.height() > newest.height() + 1
                 ? Optional.empty()
-                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, validators, votes));
+                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, chain.validators(), votes));
+    }
+
+    /**
+     * The votes for the height that the chain is deciding.
+     *
+     * @param newest a block that the chain has
+     * @throws IOException also if the answer is from a node that does not have that block
+     */
+    public static ConsensusState votesAbove(ChainRpc chain, long newest) throws IOException, InterruptedException {
+        ConsensusState votes = chain.consensusState();
+        if (votes.height() <= newest) {
+            throw new IOException("node " + chain + ": it is deciding height " + votes.height()
+                    + ", although the chain has block " + newest);
+        }
+        return votes;
     }
 
     /** The first block of a chain has the time of the genesis file, which says nothing about the interval. */

@@ -101,10 +101,7 @@ public final class ConfirmCommands implements RouteGroup {
                 .key(key)
                 .orElseThrow(
                         () -> new CommandException(MessageCode.CONFIRMATION_REFUSED, subject + " is not enrolled"));
-        boolean paused = state.pause()
-                .filter(pause -> pause.covers(state.mark().height()))
-                .isPresent();
-        if (state.sealed() || (paused && state.awaitsConfirmation().isPresent())) {
+        if (state.sealed() || (state.paused() && state.awaitsConfirmation().isPresent())) {
             throw new CommandException(
                     MessageCode.CONFIRMATION_REFUSED,
                     confirmations

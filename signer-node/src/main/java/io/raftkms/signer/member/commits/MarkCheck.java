@@ -5,6 +5,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.config.ChainSettings.CommitSettings;
@@ -136,11 +137,13 @@ public final class MarkCheck {
         }
         // No margin: the chain may wait for this validator at the next height.
         String chain = " --chain-id " + key.chainId() + " --height " + found.newest();
+        // Right above such a mark the key signs at once, so the other signer must have stopped some blocks ago.
+        boolean atOnce = state.isEmpty() || member.ledger().version() < KnownVersions.firstWithUnconfirmedMarks();
+        if (atOnce && found.newest() - found.highest().orElseThrow().height() < QUIET_BLOCKS) {
+            return file + ", or if it is lost: wait for " + QUIET_BLOCKS + " new blocks, and run this command again";
+        }
         if (state.isEmpty()) {
-            // Right above a first mark the key signs at once, so the other signer must have stopped some blocks ago.
-            return found.newest() - found.highest().orElseThrow().height() < QUIET_BLOCKS
-                    ? file + ", or if it is lost: wait for " + QUIET_BLOCKS + " new blocks, and run this command again"
-                    : file + ", or if it is lost: raftkms state init" + chain;
+            return file + ", or if it is lost: raftkms state init" + chain;
         }
         String lowered = state.get().lowering().isEmpty()
                 ? ""

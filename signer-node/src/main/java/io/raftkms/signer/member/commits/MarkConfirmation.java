@@ -50,6 +50,9 @@ final class MarkConfirmation {
     /** No node that follows a chain is this many blocks ahead of another one. */
     static final long FAR_ABOVE = DoubleSignRule.JUMP_LIMIT / 10;
 
+    /** A node whose newest block is older may be stuck, and says nothing about where the chain is. */
+    static final Duration RECENT = Duration.ofHours(1);
+
     private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmation.class);
 
     private final KeyId key;
@@ -63,7 +66,7 @@ final class MarkConfirmation {
     private Optional<ChainEvidence> first = Optional.empty();
 
     private volatile Run run;
-    private volatile OptionalLong newest = OptionalLong.empty();
+    private volatile Optional<NodeStatus> newest = Optional.empty();
     private volatile Progress progress = Progress.waiting("the chain has not been read yet");
 
     /**
@@ -100,6 +103,8 @@ final class MarkConfirmation {
         OptionalLong judged = OptionalLong.empty();
         /** Whether commits were compared, and showed no other signer. */
         volatile boolean compared;
+        /** Whether the last commits that were compared may be of another signer that still runs. */
+        volatile boolean suspect;
 
         Run(long since) {
             this.since = since;
@@ -139,11 +144,15 @@ final class MarkConfirmation {
             return false;
         }
         Run now = run;
-        return state.awaitsConfirmation().equals(Optional.of(now.since)) && (now.compared || now.isLate());
+        return state.awaitsConfirmation().equals(Optional.of(now.since))
+                && !now.suspect
+                && (now.compared || now.isLate());
     }
 
     private boolean isFarAboveChain(long height) {
-        return newest.stream().anyMatch(block -> height - block > FAR_ABOVE);
+        return newest.filter(block -> block.time().plus(RECENT).isAfter(clock.instant()))
+                .filter(block -> height - block.height() > FAR_ABOVE)
+                .isPresent();
     }
 
     /**
@@ -158,16 +167,24 @@ final class MarkConfirmation {
         }
         try {
             NodeStatus block = chain.current();
-            newest = OptionalLong.of(block.height());
-            if (run.judged.equals(newest)) {
+            newest = Optional.of(block);
+            if (run.judged.equals(OptionalLong.of(block.height()))) {
                 return false;
             }
             progress = judge(block);
-            run.judged = newest;
+            run.judged = OptionalLong.of(block.height());
             return true;
         } catch (IOException e) {
             progress = run.delayed(e.getMessage());
             run.judged = OptionalLong.empty();
+            run.suspect &= !run.isLate();
+            return false;
+        } catch (RuntimeException defect) {
+            Progress failed = Progress.blocked("an internal error; the leader's log has the details");
+            if (!failed.equals(progress)) {
+                LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
+            }
+            progress = failed;
             return false;
         }
     }
@@ -185,7 +202,8 @@ final class MarkConfirmation {
                 return raise(one);
             }
         }
-        if (foreign.stream().anyMatch(one -> one.timestamp().isAfter(run.began))) {
+        run.suspect = foreign.stream().anyMatch(one -> one.timestamp().isAfter(run.began));
+        if (run.suspect) {
             return Progress.waiting("the old signer's vote is still in the commit of block "
                     + foreign.get(0).height());
         }
@@ -207,6 +225,9 @@ final class MarkConfirmation {
         if (!evidence.isCompletedBy(block.height(), block.time())) {
             return run.delayed("block " + block.height() + " has the time " + block.time() + ", and a block after "
                     + run.began + " is needed; check this host's clock, and whether the RPC node is current");
+        }
+        if (state().pause().filter(pause -> pause.covers(block.height())).isPresent()) {
+            return Progress.blocked("the key is paused at the chain's height, " + block.height());
         }
         if (ledger.confirm(key, run.since, block.height()) instanceof Answer.Confirmed confirmed) {
             LOG.info(
@@ -265,8 +286,8 @@ final class MarkConfirmation {
         String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": the commit of block "
                 + foreign.height() + " has a signature of " + signatures.address()
                 + " that another signer made after the key was given to this cluster; the key is paused";
-        ledger.pause(key);
         LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
+        ledger.pause(key);
         return new Progress(Progress.Kind.ALARM, sentence);
     }
 

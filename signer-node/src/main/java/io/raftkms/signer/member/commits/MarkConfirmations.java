@@ -124,8 +124,7 @@ public final class MarkConfirmations {
                                 + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
         Stream<String> copied =
                 alarms.values().stream().map(alarm -> "ALARM: " + alarm + ". " + MessageCode.COPIED_KEY.toDo());
-        return Stream.concat(copied, blocked)
-                .toList();
+        return Stream.concat(copied, blocked).toList();
     }
 
     /**
@@ -179,8 +178,8 @@ public final class MarkConfirmations {
         if (running.filter(one -> one.addresses().equals(addresses)).isPresent()) {
             return running;
         }
-        readings.remove(key);
         if (addresses.isEmpty()) {
+            readings.remove(key);
             return Optional.empty();
         }
         ChainRpc chain = new ChainRpc(key.chainId(), addresses, CALL);
@@ -209,10 +208,7 @@ public final class MarkConfirmations {
         }
         return member.ledger()
                 .key(key)
-                .filter(state -> !state.sealed())
-                .filter(state -> state.pause()
-                        .filter(pause -> pause.covers(state.mark().height()))
-                        .isEmpty())
+                .filter(state -> !state.sealed() && !state.paused())
                 .flatMap(KeyState::awaitsConfirmation);
     }
 
@@ -234,8 +230,6 @@ public final class MarkConfirmations {
             }
         } catch (InterruptedException closing) {
             Thread.currentThread().interrupt();
-        } catch (RuntimeException defect) {
-            LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
         } finally {
             readings.remove(key, reading);
             reading.ended().complete(null);

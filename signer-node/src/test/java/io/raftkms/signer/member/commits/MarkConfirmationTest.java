@@ -234,6 +234,28 @@ class MarkConfirmationTest {
     }
 
     @Test
+    void aNodeThatHasBeenStuckForLongDoesNotHoldAJumpBack() throws InterruptedException {
+        read(enrolledAt(20), 500, 502);
+        member.commit(new Command.Reserve(keyId, request(Step.PRECOMMIT, FAR)));
+        clock = Clock.fixed(headerTime(FAR), ZoneOffset.UTC);
+        MarkConfirmation confirmation = confirmation();
+
+        read(confirmation, 510, 510);
+
+        assertThat(confirmation.admitsNode(state(), FAR + 2)).isTrue();
+    }
+
+    @Test
+    void theNodesRequestsDoNotCountWhileAnotherSignerMayRun() throws InterruptedException {
+        signedElsewhere(height -> true);
+        MarkConfirmation confirmation = enrolledAt(502);
+
+        read(confirmation, 500, 502);
+
+        assertThat(confirmation.admitsNode(state(), 505)).isFalse();
+    }
+
+    @Test
     void aStrayNodeConfirmsNoJumpBetweenTwoVotesOfAKeyThatIsInUse() throws InterruptedException {
         read(enrolledAt(20), 500, 502);
         for (long height = 503; height <= 510; height++) {

@@ -100,6 +100,8 @@ class HaltedChainCommandsTest {
 
         assertThat(run(22, "state raise --height 400 --chain-waits --rpc " + node.uri()))
                 .contains("RK-2517", "does not wait at height 401: it has block 500");
+        assertThat(run(22, "state raise --height 501 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2517", "it is halted at 501");
         assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
                 .contains("RK-2516", "--height 501 --round 0 --step prevote --chain-waits");
         assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(20));
@@ -115,6 +117,33 @@ class HaltedChainCommandsTest {
 
         assertThat(run(0, "state import --old-signer-stopped --chain-waits --yes --rpc " + node.uri() + " " + file))
                 .contains("at or below height 500", "Restart the validator node");
+
+        assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
+    }
+
+    @Test
+    void anImportThatRpcContradictsEnrolsNothing() throws IOException {
+        Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"500\",\"round\":0,\"step\":3}");
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        for (String options : List.of("", "--chain-waits --yes ")) {
+            assertThat(run(22, "state import --old-signer-stopped " + options + "--rpc " + node.uri() + " " + file))
+                    .contains("RK-2516", "501/0/prevote");
+        }
+        assertThat(run(22, "state import --old-signer-stopped --chain-waits " + file))
+                .contains("RK-2518");
+
+        assertThat(members.member(name).member().ledger().keys()).isEmpty();
+    }
+
+    @Test
+    void votesThatCannotBeReadRefuseChainWaitsUnlessRpcIsIgnored() {
+        run(0, "state init --height 20");
+        node.fail("/consensus_state");
+        String raise = "state raise --height 500 --chain-waits --rpc " + node.uri();
+
+        assertThat(run(22, raise)).contains("RK-2510", "--ignore-rpc");
+        run(0, raise + " --ignore-rpc");
 
         assertThat(signs(501, Step.PREVOTE, BlockId.NIL)).isTrue();
     }
