@@ -14,6 +14,7 @@ import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason;
 import io.raftkms.consensus.ratis.DivisionView;
@@ -194,7 +195,7 @@ final class GroupChanges {
                                 NO_ANSWER,
                                 joiner.id() + " does not answer on its peer port, " + joiner.host() + ":"
                                         + joiner.peerPort() + ": "
-                                        + cause(failure).getMessage());
+                                        + PlainCause.of(failure));
                     }
                     return add.whyUnfit()
                             .apply(answer)
@@ -318,8 +319,7 @@ final class GroupChanges {
         return CompletableFuture.failedFuture(
                 cause instanceof GroupChangeException known
                         ? known
-                        : new GroupChangeException(
-                                reasonOf(cause), cause.getClass().getSimpleName() + ": " + cause.getMessage(), cause));
+                        : new GroupChangeException(reasonOf(cause), PlainCause.of(cause), cause));
     }
 
     private static Reason reasonOf(Throwable cause) {

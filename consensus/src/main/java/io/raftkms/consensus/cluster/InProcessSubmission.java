@@ -1,6 +1,7 @@
 package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
@@ -210,7 +211,8 @@ final class InProcessSubmission {
         Optional<MemberId> leader = failure instanceof NotLeaderException notLeader
                 ? Optional.ofNullable(notLeader.getSuggestedLeader()).map(peer -> GroupLayout.memberId(peer.getId()))
                 : Optional.empty();
-        String reason = failure.getClass().getSimpleName() + ": " + failure.getMessage();
+        String reason =
+                failure instanceof NotLeaderException ? "this member is not the leader" : PlainCause.of(failure);
         return new Submission.NoOutcome(reason, leader, !message.mayBeAppended());
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.ledger.Command;
@@ -261,7 +262,7 @@ public final class RatisClusterMember implements ClusterMember {
         } catch (MemberFaultException e) {
             failStop.target.halt(e.fault(), e.getMessage(), e.getCause());
         } catch (RuntimeException | Error e) {
-            failStop.target.halt(Fault.RAFT_START_FAILED, "Raft did not start: " + e, e);
+            failStop.target.halt(Fault.RAFT_START_FAILED, "Raft did not start: " + PlainCause.of(e), e);
         }
     }
 

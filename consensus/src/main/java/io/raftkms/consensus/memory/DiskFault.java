@@ -3,6 +3,7 @@ package io.raftkms.consensus.memory;
 import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.Fault.FailStop;
 import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.memory.DataDirectory.DirectoryWatch;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -74,7 +75,7 @@ public final class DiskFault {
         if (failure instanceof FileSystemException named && named.getReason() != null) {
             return named.getReason();
         }
-        return failure instanceof IOException ? failure.getMessage() : failure.toString();
+        return PlainCause.of(failure);
     }
 
     /** The original message of the system, even if the exception was wrapped several times. */

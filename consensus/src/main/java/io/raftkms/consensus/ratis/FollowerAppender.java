@@ -366,9 +366,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** The status with the text of its cause. {@code Status.toString} would add the stack trace. */
     public static String text(Status status) {
-        String text = status.asException().getMessage();
-        Throwable cause = status.getCause();
-        return cause == null ? text : text + ": " + cause.getMessage();
+        return CallFailure.of(status);
     }
 
     /** Unanswered requests may be lost, so they are sent again over new streams. */

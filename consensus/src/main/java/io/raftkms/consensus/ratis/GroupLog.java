@@ -2,6 +2,7 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Collection;
@@ -281,7 +282,7 @@ public interface GroupLog {
                 update.setAccessible(true);
                 update.invoke(held, List.of(change));
             } catch (ReflectiveOperationException | RuntimeException e) {
-                throw new IOException("this Ratis does not take a membership: " + e, e);
+                throw new IOException("this Ratis does not take a membership: " + PlainCause.of(e), e);
             }
         }
     }

@@ -13,7 +13,7 @@ class FollowerAppenderTest {
                 .withDescription("io exception")
                 .withCause(new ConnectException("Connection refused"));
 
-        assertThat(FollowerAppender.text(status)).isEqualTo("UNAVAILABLE: io exception: Connection refused");
-        assertThat(FollowerAppender.text(Status.CANCELLED)).isEqualTo("CANCELLED");
+        assertThat(FollowerAppender.text(status)).isEqualTo("connection refused");
+        assertThat(FollowerAppender.text(Status.CANCELLED)).isEqualTo("the call was cancelled");
     }
 }

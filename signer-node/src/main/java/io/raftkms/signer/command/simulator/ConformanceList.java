@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.simulator;
 
+import io.raftkms.consensus.PlainCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +121,7 @@ public final class ConformanceList {
         } catch (CheckFailedException failed) {
             failure = failed.getMessage();
         } catch (Exception failed) {
-            failure = failed.toString();
+            failure = PlainCause.of(failed);
         }
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         List<String> broken = probe.takeBrokenPromises();

@@ -72,7 +72,8 @@ public final class AdminApi {
             try {
                 return MAPPER.readValue(bytes, type);
             } catch (IOException e) {
-                throw new IllegalArgumentException("not a " + type.getSimpleName() + ": " + e.getMessage(), e);
+                // The message of Jackson names Java classes.
+                throw new IllegalArgumentException("it is not the expected JSON", e);
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.admin;
 
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
@@ -101,9 +102,7 @@ public final class AdminClient implements AutoCloseable {
             return future.toCompletionStage().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new CommandException(
-                    MessageCode.OUTCOME_UNKNOWN,
-                    "the member ended the call: " + e.getCause().getMessage(),
-                    e);
+                    MessageCode.OUTCOME_UNKNOWN, "the member ended the call: " + PlainCause.of(e.getCause()), e);
         } catch (TimeoutException e) {
             throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "no answer within " + limit.toSeconds() + " s", e);
         } catch (InterruptedException e) {

@@ -186,8 +186,8 @@ public final class AdminRoutes {
         CompletableFuture<AdminReply> call(byte[] body) {
             Optional<T> request = read(body);
             if (request.isEmpty()) {
-                return CompletableFuture.completedFuture(
-                        AdminReply.failed(BAD_BODY, MessageCode.USAGE, "the body is no " + type.getSimpleName()));
+                return CompletableFuture.completedFuture(AdminReply.failed(
+                        BAD_BODY, MessageCode.USAGE, "the body is not the JSON that this route takes"));
             }
             CompletableFuture<?> done;
             try {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -257,7 +258,7 @@ final class NodeReload {
         try {
             links.end(gone).get(LINKS_END_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("a link did not end in time: {}", e.toString());
+            LOG.warn("a link did not end in time: {}", PlainCause.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -475,6 +475,7 @@ public final class SignerNode implements AutoCloseable {
         gauges.ofFollowers(member::status, leaderless);
         gauges.ofKeys(member, keys::ids);
         gauges.ofLinks(links::status);
+        gauges.ofStatus(view::recent);
         gauges.ofDisk(disk::space);
         gauges.ofRaftSpace(() -> RaftSpace.of(data), checks);
         audit.ifPresent(gauges::ofAudit);
