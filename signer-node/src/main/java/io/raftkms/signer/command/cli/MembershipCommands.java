@@ -225,10 +225,12 @@ final class MembershipCommands {
                                 + " of a member to the same place for the new one: a node on noise:// admits only this identity key.");
             }
             if (!SocketAddressText.isLoopback(argument.host())) {
+                boolean signs = !listener && !argument.witness();
                 out.println("  " + step++ + ". Copy it: scp -rp " + home + " "
                         + Text.shellWord(SocketAddressText.bracketed(argument.host()) + ":raftkms-" + argument.name())
                         + "; open its ports " + argument.raftPort() + " and " + argument.peerPort()
-                        + " to the other members only.");
+                        + " to the other members only"
+                        + (signs ? ", and " + argument.peerPort() + " to every relay." : "."));
             }
             out.println(
                     "  " + step++ + ". Start it there: raftkms start -c HOME/raftkms.toml. It then waits to be added.");
