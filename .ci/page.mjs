@@ -109,6 +109,19 @@ async function shows(selector, text, timeout = FAILOVER_MS) {
   return true;
 }
 
+/**
+ * From now on, changes the member's status before the page gets it.
+ *
+ * @param {(status: any) => void} change
+ */
+async function answer(change) {
+  await page.route('**/api/status', async route => {
+    const status = await (await route.fetch()).json();
+    change(status);
+    await route.fulfill({ json: status });
+  });
+}
+
 try {
   await page.goto(origin);
   await check('begins with the state and the last position', () => shows('h1', /^SIGNING: demo-1 at \d+\/0\/\w+$/));
@@ -159,17 +172,27 @@ try {
   await check('a long cause is below a short heading, also on a phone', async () => {
     const members = ['a', 'b', 'c'].map(name => `${name} (${name}.example.org:26670)`).join(', ');
     const cause = `no leader: a majority of ${members} must run`;
-    await page.route('**/api/status', async route => {
-      const status = await (await route.fetch()).json();
-      const headline = 'NOT SIGNING: no leader';
-      status.verdict = { signing: false, headline, cause, next: 'raftkms start', warnings: [] };
-      await route.fulfill({ json: status });
+    await answer(status => {
+      status.summary = { signing: 0, total: 1, headline: 'NOT SIGNING: no leader' };
+      status.health = { healthy: false, cause, next: 'raftkms start' };
     });
     await page.setViewportSize({ width: PHONE, height: 800 });
     await shows('h1', /^NOT SIGNING: no leader$/);
     await shows('#cause', /a majority of a .* must run$/);
     await shows('#next', /raftkms start$/);
     return ((await page.locator('h1').boundingBox())?.height ?? 800) < 100;
+  });
+  await check('of 200 chains, shows the first with their advice, and finds the others', async () => {
+    await answer(status => {
+      const chains = Array.from({ length: 200 }, (_, i) => ({ ...status.chains[0], chain_id: `chain-${i}` }));
+      const paused = { state: 'paused', label: 'paused', signs: false, cause: 'it is paused', next: 'raftkms resume' };
+      status.chains = [{ ...chains[0], ...paused }, ...chains.slice(1)];
+    });
+    await shows('#chains .explanation', /To do: raftkms resume$/);
+    await shows('#more', /^And 188 more/);
+    await page.locator('#filter').fill('chain-177');
+    await shows('#links tr', /chain-177/);
+    return (await page.locator('#chains tbody th').count()) === 1;
   });
   await check('no errors in the console, and no requests elsewhere', async () => {
     complaints.forEach(complaint => console.log(`    ${complaint}`));

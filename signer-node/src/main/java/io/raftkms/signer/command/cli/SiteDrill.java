@@ -40,6 +40,7 @@ final class SiteDrill {
     private final AdminClient asked;
     private final Consumer<String> say;
     private final AnswerLog log = new AnswerLog();
+    private final Set<String> told = new HashSet<>();
 
     /**
      * The result of a site drill. The JSON form is stable: fields may be added, but never changed or removed.
@@ -200,7 +201,7 @@ final class SiteDrill {
         // The members began at some moment during the call: until here they are certainly silent.
         long ends = asking + SiteDrills.LEAD.toNanos() + length.toNanos();
         say.accept("site " + site + " is silent for " + length.toSeconds()
-                + " s, and comes back even if this command ends");
+                + " s, and comes back even if this command ends; a restart ends the silence of a member at once");
 
         String to = null;
         Long leaderAfter = null;
@@ -216,7 +217,11 @@ final class SiteDrill {
                 pause(CHECK_INTERVAL);
             } else {
                 pause(to == null ? CHECK_INTERVAL : COLLECT_INTERVAL);
-                seenSilent.addAll(collect());
+                List<String> silent = collect();
+                if (System.nanoTime() - ends < 0) {
+                    tellChanges(silent, seenSilent);
+                }
+                seenSilent.addAll(silent);
             }
         } while (System.nanoTime() - ends < 0);
         seenSilent.addAll(collect());
@@ -249,6 +254,21 @@ final class SiteDrill {
                 signed.stream().filter(took -> took.compareTo(late) > 0).count(),
                 since.size() - signed.size(),
                 recovered);
+    }
+
+    /** Says once for each member that it has failed meanwhile, or has come back early. */
+    private void tellChanges(List<String> silent, Set<String> seenSilent) {
+        for (String name : silent) {
+            if (!away.contains(name) && told.add(name)) {
+                say.accept("member " + name + " does not answer either; if nothing is signed now, end the drill by"
+                        + " restarting " + String.join(", ", away));
+            }
+        }
+        for (String name : away) {
+            if (seenSilent.contains(name) && !silent.contains(name) && told.add(name)) {
+                say.accept("member " + name + " answers again before the time is over: a restart ends its silence");
+            }
+        }
     }
 
     /** Milliseconds from the end of the silence until the cluster was whole; null if it was not within the limit. */

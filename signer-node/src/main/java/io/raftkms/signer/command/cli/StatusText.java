@@ -7,7 +7,6 @@ import io.raftkms.signer.member.admin.ChainStatus;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterReport.UnusedKey;
-import io.raftkms.signer.member.admin.HeldLink;
 import io.raftkms.signer.member.admin.NotReady;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.threshold.ShareStatus.ShareFacts;
@@ -37,7 +36,8 @@ final class StatusText {
         lines.add(health(report));
         lines.addAll(warnings(report));
         lines.add("");
-        lines.addAll(ChainTable.lines(report.chains()));
+        List<ChainStatus> chains = report.chains();
+        lines.addAll(ChainTable.lines(chains));
         lines.add("");
         lines.add("cluster " + report.clusterId() + ", asked member " + report.self() + ", term " + report.term()
                 + ", committed " + report.commitIndex() + ", applied " + report.appliedIndex());
@@ -45,7 +45,7 @@ final class StatusText {
         lines.addAll(members(report));
         addPlaces(report, lines);
         lines.add("");
-        lines.addAll(links(links(report)));
+        lines.addAll(links(chains));
         lines.add("");
         lines.addAll(keys(report.keys()));
         addShares(report, lines);
@@ -57,9 +57,7 @@ final class StatusText {
         List<String> lines = new ArrayList<>(List.of(chain.sentence(), ""));
         lines.addAll(ChainTable.lines(List.of(chain), same -> List.of()));
         lines.add("");
-        lines.addAll(links(links(report).stream()
-                .filter(held -> held.link().chainId().equals(chain.chainId()))
-                .toList()));
+        lines.addAll(links(List.of(chain)));
         lines.add("");
         lines.addAll(keys(report.keys().stream()
                 .filter(key -> key.chainId().equals(chain.chainId()))
@@ -99,8 +97,9 @@ final class StatusText {
         }
         // Enrolled keys that no member signs with. Nothing depends on them.
         for (UnusedKey key : report.unusedKeys()) {
-            lines.add("UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
-                    + ", and no member has it. If the chain has ended or has a new id, retire the key there:");
+            lines.add(
+                    "UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
+                            + ", and no member that answers has it. If the chain has ended or has a new id, retire the key there:");
             lines.add("  " + key.retirement("FILE"));
         }
         return lines;
@@ -131,30 +130,23 @@ final class StatusText {
         return members.lines();
     }
 
-    /** The links of the members and relays that answer, by chain. */
-    static List<HeldLink> links(ClusterReport report) {
-        return HeldLink.all(report).stream()
-                .filter(HeldLink::current)
-                .sorted(Comparator.comparing(held -> held.link().chainId()))
-                .toList();
-    }
-
-    private static List<String> links(List<HeldLink> all) {
+    private static List<String> links(List<ChainStatus> chains) {
         Table links = new Table(
-                "%-16s %-10s %-12s %-12s %-24s %-6s %-8s %-16s %s",
+                "%-10s %-10s %-12s %-12s %-24s %-6s %-8s %-16s %s",
                 "LINK OF", "STATE", "CHAIN", "HOST", "VALIDATOR", "FOR", "AWAY", "ASKED", "ERROR");
-        for (HeldLink held : all) {
-            MemberFacts.Link link = held.link();
-            links.row(
-                    held.title(),
-                    link.state(),
-                    link.chainId(),
-                    held.nodeHost(),
-                    link.validator(),
-                    link.sinceSeconds() + " s",
-                    away(link),
-                    link.lastAsked(),
-                    link.lastError());
+        for (ChainStatus chain : chains) {
+            for (ChainStatus.Link link : chain.links()) {
+                links.row(
+                        link.holder(),
+                        link.state(),
+                        chain.chainId(),
+                        link.host(),
+                        link.validator(),
+                        link.sinceSeconds() + " s",
+                        away(link),
+                        link.lastAsked(),
+                        link.lastError());
+            }
         }
         return links.lines();
     }
@@ -206,7 +198,7 @@ final class StatusText {
         return member.lastHeardMs() == null ? null : member.lastHeardMs() + " ms";
     }
 
-    static String away(MemberFacts.Link link) {
+    static String away(ChainStatus.Link link) {
         return link.roundTripMs() == null ? null : String.format(Locale.ROOT, "%.1f ms", link.roundTripMs());
     }
 

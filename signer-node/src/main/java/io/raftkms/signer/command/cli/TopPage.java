@@ -4,13 +4,10 @@ import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.ChainStatus;
 import io.raftkms.signer.member.admin.ChainSummary;
 import io.raftkms.signer.member.admin.ClusterReport;
-import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
-import io.raftkms.signer.member.admin.HeldLink;
 import io.raftkms.signer.member.admin.NotReady;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +57,7 @@ final class TopPage {
         page.add("");
         page.addAll(StatusText.members(report));
         page.add("");
-        page.addAll(limited(links(report, chains), MOST_LINKS + 1, "links"));
+        page.addAll(limited(links(chains), MOST_LINKS + 1, "links"));
         return page;
     }
 
@@ -103,20 +100,16 @@ final class TopPage {
         return first;
     }
 
-    /** In the order of the chains. */
-    private static List<String> links(ClusterReport report, List<ChainStatus> chains) {
-        Map<String, List<HeldLink>> byChain = StatusText.links(report).stream()
-                .collect(Collectors.groupingBy(held -> held.link().chainId()));
+    private static List<String> links(List<ChainStatus> chains) {
         Table links = new Table("%-10s %-9s %-12s %-12s %-7s %s", "LINK OF", "STATE", "CHAIN", "HOST", "AWAY", "ASKED");
         for (ChainStatus chain : chains) {
-            for (HeldLink held : byChain.getOrDefault(chain.chainId(), List.of())) {
-                MemberFacts.Link link = held.link();
+            for (ChainStatus.Link link : chain.links()) {
                 String asked = link.lastAsked() == null ? "-" : link.lastAsked();
                 links.row(
-                        held.title(),
+                        link.holder(),
                         link.state(),
-                        link.chainId(),
-                        held.nodeHost(),
+                        chain.chainId(),
+                        link.host(),
                         StatusText.away(link),
                         link.lastError() == null ? asked : asked + "  " + link.lastError());
             }

@@ -24,6 +24,7 @@ import java.util.Optional;
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
  * <tr><td>RPC shows no new block<td>chain halted
  * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
+ * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
  * <tr><td>a connected node's last request was signed in the last three minutes<td>signing
  * <tr><td>the mark is unconfirmed<td>mark unconfirmed
  * <tr><td>otherwise<td>{@link NodeTroubles#idle}
@@ -67,7 +68,7 @@ final class ChainJudge {
                 chain.id(),
                 trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING).word(),
                 trouble.map(ChainTrouble::canSign).orElse(true),
-                position().orElse(null),
+                position(trouble.isEmpty()).orElse(null),
                 chain.lastSignedMs().orElse(null),
                 commits.map(key -> (long) key.missed()).orElse(null),
                 commits.map(key -> (long) key.blocksSeen()).orElse(null),
@@ -79,7 +80,11 @@ final class ChainJudge {
                 trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null),
                 why.map(NotReady::headline).orElse(null),
                 why.map(NotReady::cause).orElse(null),
-                why.map(NotReady::next).orElse(null));
+                why.map(NotReady::next).orElse(null),
+                chain.links().stream()
+                        .filter(HeldLink::current)
+                        .map(HeldLink::row)
+                        .toList());
     }
 
     private Optional<ChainTrouble> trouble() {
@@ -105,6 +110,7 @@ final class ChainJudge {
                 .or(nodes::absent)
                 .or(this::halted)
                 .or(this::missing)
+                .or(this::notAsked)
                 .or(() -> chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(nodes.idle())));
     }
 
@@ -155,11 +161,28 @@ final class ChainJudge {
                 .map(key -> ChainTrouble.outside(
                         ChainState.MISSING_FROM_COMMITS,
                         new NotReady(
+                                "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
                                 "check the node's peers, clock and load, because its votes reach the others too late or"
                                         + " not at all; this measures the signer's part: raftkms doctor -c "
                                         + ConfigurationPaths.ofSelf(report))));
+    }
+
+    /** A recent signature proves little while the chain makes blocks without the validator. */
+    private Optional<ChainTrouble> notAsked() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.WAITING_FOR_NODE,
+                        new NotReady(
+                                "the node of " + chain.id() + " does not keep up with the chain",
+                                "the last " + key.missedInARow() + " commits of " + chain.id()
+                                        + " lack the validator's vote,"
+                                        + " and not all of these votes were signed here",
+                                "if the node has just returned, wait for three blocks; otherwise compare the height in its"
+                                        + " /status with the chain's")));
     }
 
     private Optional<ChainTrouble> unconfirmed() {
@@ -176,13 +199,13 @@ final class ChainJudge {
     }
 
     /** A member that is cut off has an old ledger, and the links of the others know better. */
-    private Optional<String> position() {
+    private Optional<String> position(boolean signing) {
         Optional<LedgerReport.Mark> mark = (chain.inUse().isEmpty() ? chain.keys() : chain.inUse())
                 .stream().map(LedgerReport.Key::mark).max(Comparator.comparing(LedgerReport.Mark::height));
         boolean wholeHeight = mark.map(at -> at.round() == Integer.MAX_VALUE).orElse(true);
         long height = mark.map(LedgerReport.Mark::height).orElse(0L);
         return chain.links().stream()
-                .filter(HeldLink::signs)
+                .filter(link -> signing && link.signs())
                 .flatMap(link -> PositionText.read(link.link().lastAsked()).stream())
                 .filter(asked -> wholeHeight || asked.height() > height + 1)
                 .max(Comparator.naturalOrder())

@@ -17,6 +17,7 @@ import java.util.List;
  * @param headline the cause in a few words; null while the chain signs
  * @param cause why the chain does not sign; null while it signs
  * @param next what to do, with the command last; null while the chain signs
+ * @param links those of the members and relays that answer
  */
 public record ChainStatus(
         String chainId,
@@ -30,7 +31,24 @@ public record ChainStatus(
         String reason,
         String headline,
         String cause,
-        String next) {
+        String next,
+        List<Link> links) {
+    /**
+     * A row of the table of links; {@link ClusterReport.MemberFacts.Link} describes the other fields.
+     *
+     * @param holder the member or relay; differs between two copies of one relay
+     * @param host of the validator node
+     */
+    public record Link(
+            String holder,
+            String host,
+            String validator,
+            String state,
+            long sinceSeconds,
+            Double roundTripMs,
+            String lastAsked,
+            String lastError) {}
+
     public ChainState chainState() {
         return ChainState.ofWord(state);
     }

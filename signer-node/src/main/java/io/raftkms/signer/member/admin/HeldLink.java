@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * @param heardMs how old the report on the link is; all ages that this type returns include it
  * @param current false for the last report of a relay that has fallen silent
  */
-public record HeldLink(
-        Holder holder, String title, String holderHost, long heardMs, boolean current, MemberFacts.Link link) {
+record HeldLink(Holder holder, String title, String holderHost, long heardMs, boolean current, MemberFacts.Link link) {
     /** Longer than the blocks of any chain take. The alert for a chain that is not signed waits as long. */
     static final long QUIET_MS = TimeUnit.MINUTES.toMillis(3);
 
@@ -29,7 +28,7 @@ public record HeldLink(
     private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[0-9.]+|\\[::1\\]");
 
     /** The links of all members that answer, and of all relays. */
-    public static List<HeldLink> all(ClusterReport report) {
+    static List<HeldLink> all(ClusterReport report) {
         Stream<HeldLink> direct = report.answering().stream().flatMap(member -> {
             Holder.Kind kind = member.name().equals(report.self()) ? Holder.Kind.THIS_MEMBER : Holder.Kind.OTHER_MEMBER;
             String host = hostOf(member.address()).orElse(member.address());
@@ -39,17 +38,12 @@ public record HeldLink(
         Stream<HeldLink> relayed = report.relays().stream()
                 .flatMap(relay -> relay.links().stream()
                         .map(link -> new HeldLink(
-                                holder(relay),
-                                relay.title(),
-                                relay.address(),
-                                relay.heardMs(),
-                                relay.reachable(),
-                                link)));
+                                holder(relay), relay.title(), relay.host(), relay.heardMs(), relay.reachable(), link)));
         return Stream.concat(direct, relayed).toList();
     }
 
-    static Holder holder(Relay relay) {
-        return new Holder(Holder.Kind.RELAY, relay.name(), List.of());
+    private static Holder holder(Relay relay) {
+        return new Holder(Holder.Kind.RELAY, relay.name(), relay.chains());
     }
 
     private static Optional<String> hostOf(String address) {
@@ -58,14 +52,26 @@ public record HeldLink(
     }
 
     /** The host of the validator node. A unix socket or a loopback address is on the holder's own host. */
-    public String nodeHost() {
+    String nodeHost() {
         return hostOf(link.validator())
                 .filter(host -> !LOOPBACK.matcher(host).matches())
                 .orElse(holderHost);
     }
 
+    ChainStatus.Link row() {
+        return new ChainStatus.Link(
+                title,
+                nodeHost(),
+                link.validator(),
+                link.state(),
+                link.sinceSeconds(),
+                link.roundTripMs(),
+                link.lastAsked(),
+                link.lastError());
+    }
+
     /** Whether the node sends its requests over this link. */
-    public boolean admitted() {
+    boolean admitted() {
         return is(LinkState.ADMITTED);
     }
 

@@ -127,6 +127,7 @@ final class KeyTroubles {
         List<String> withholding = report.answering().stream()
                 .filter(member -> member.facts().chains().unacceptedLowerings().contains(chain.id()))
                 .map(ClusterReport.Member::name)
+                .sorted()
                 .toList();
         Optional<ShareFacts> shares = report.leading().stream()
                 .flatMap(leader -> leader.facts().shares().stream())

@@ -46,6 +46,7 @@ public final class PageRoutes implements RouteGroup {
             new PageFile("/page/icon.svg", "page/icon.svg", "image/svg+xml"),
             new PageFile("/page/page.css", "page/page.css", STYLE),
             new PageFile("/page/page.js", "page/page.js", SCRIPT),
+            new PageFile("/page/chains.js", "page/chains.js", SCRIPT),
             new PageFile("/page/tables.js", "page/tables.js", SCRIPT),
             new PageFile("/page/warnings.js", "page/warnings.js", SCRIPT),
             new PageFile("/page/latency.js", "page/latency.js", SCRIPT),

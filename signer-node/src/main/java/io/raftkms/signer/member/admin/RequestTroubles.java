@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Why the last request of a chain's node got no signature. A node never repeats a refused request, and on a halted chain
@@ -67,7 +68,7 @@ final class RequestTroubles {
 
     /** One request without an answer is part of every failover. */
     private Optional<ChainTrouble> unanswered(HeldLink link, Unsigned request) {
-        long inRow = chain.links().stream()
+        long inRow = Stream.concat(chain.links().stream(), chain.misdirected().stream())
                 .flatMap(one -> one.unsigned().stream())
                 .filter(one -> !one.refused() && one.agoMs() < RETRIED_MS)
                 .mapToLong(Unsigned::inRow)
@@ -100,10 +101,13 @@ final class RequestTroubles {
                     String transfer = member.equals(report.leader())
                             ? ""
                             : "raftkms cluster transfer -c " + file + " --to " + member + " && ";
-                    return "the next vote is not affected; only if the chain waits for this vote, "
-                            + (runs ? "run this on member " + member : "start member " + member + ", run this there,")
-                            + " and then restart the node: " + transfer + "raftkms state free -c " + file
-                            + " --chain-id " + StartLine.shellWord(chain.id());
+                    return "the next vote is not affected; if the chain waits for this vote, "
+                            + (runs
+                                    ? "wait some seconds until member " + member + " has returned its guess"
+                                    : "start member " + member + ", which returns its guess")
+                            + ", and restart the node; if the guess stays, run this on member " + member + " first: "
+                            + transfer + "raftkms state free -c " + file + " --chain-id "
+                            + StartLine.shellWord(chain.id());
                 });
     }
 

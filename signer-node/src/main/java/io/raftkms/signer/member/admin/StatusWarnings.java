@@ -102,7 +102,7 @@ final class StatusWarnings {
         if (relay.reachable()) {
             relay.warnings().forEach(warning -> warnings.add("relay " + relay.name() + ": " + warning));
         } else {
-            warnings.add(silence(relay.name(), relay.address(), relay.heardMs()));
+            warnings.add(silence(relay.name(), relay.host(), relay.heardMs()));
         }
     }
 

@@ -283,6 +283,59 @@ class SigningVerdictTest {
                 .satisfies(link -> assertThat(link.answers().failures()).isZero());
     }
 
+    /** The node never repeats a refused request, and a halted chain makes no other. */
+    @Test
+    void oneRefusalIsTheChainsStateButLeavesReadinessAsItIs() {
+        MemberFacts.Answers once = new MemberFacts.Answers(900L, 0, 1, 100L, true, "conflicting data");
+        ClusterReport report =
+                ready(List.of(link("chain-1", "admitted", "123/0/precommit", once)), List.of(key("chain-1", SIGNED)));
+
+        assertThat(report.chains()).extracting(ChainStatus::chainState).containsExactly(ChainState.REFUSED);
+        assertThat(report.verdict().signing()).isFalse();
+        assertThat(SigningVerdict.lost(report)).isEmpty();
+    }
+
+    @Test
+    void keyWhoseMarkFallsBehindThatOfAnotherKeyOfTheChainDoesNotSign() {
+        LedgerReport.Key idle = new LedgerReport.Key(
+                "chain-1", "ed25519", "bb", "BB", "new", FLOOR, 1, "enrolled", null, null, null, null);
+        ClusterReport report = ready(List.of(link("chain-1", "admitted")), List.of(key("chain-1", SIGNED), idle));
+
+        assertThat(report.sentence())
+                .startsWith("NOT SIGNING: key BB of chain chain-1 has signed nothing above height 9");
+    }
+
+    @Test
+    void memberThatFailsDuringASiteDrillIsToldApartFromTheSilentOne() {
+        List<ClusterReport.Member> members = List.of(drilling("a", true), absent("b"), absent("c"));
+
+        assertThat(NotReady.noLeader("a", members, true).next())
+                .isEqualTo(
+                        "b failed during the drill of site fra, which lasts another 20 s; to end the drill now, restart"
+                                + " c (systemctl restart raftkms there)");
+    }
+
+    @Test
+    void memberThatWasRestartedDuringASiteDrillIsNotCalledSilent() {
+        ClusterReport report =
+                report(true, null, null, "a", List.of(drilling("a", true), drilling("c", false)), List.of());
+
+        assertThat(report.verdict().warnings())
+                .containsExactly("drill: c of site fra is no longer silent; a restart ends the silence early");
+    }
+
+    /** @param knows whether it knows that c is silent for a drill */
+    private static ClusterReport.Member drilling(String name, boolean knows) {
+        MemberFacts.Drill drill = knows ? new MemberFacts.Drill("fra", List.of("c"), 20) : null;
+        MemberFacts.Place place = new MemberFacts.Place(false, 1, 1, List.of(), false, null, null, null, drill, null);
+        MemberFacts facts = new MemberFacts("1", List.of(), List.of(), null, place, null);
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "follower", true, null, null, facts);
+    }
+
+    private static ClusterReport.Member absent(String name) {
+        return new ClusterReport.Member(name, "0" + name, name + ":26670", "unknown", false, null, null, null);
+    }
+
     /** Each member has heard the relay at another time. */
     private static ClusterReport withRelays(Relay... heard) {
         List<ClusterReport.Member> members = Stream.of(heard)

@@ -40,17 +40,25 @@ export function write(element, cell) {
  *
  * @param {string} selector
  * @param {Cell[][]} rows
+ * @param {string[]} [notes] for each row, a text that is shown below it across the table; empty for none
  */
-export function fillTable(selector, rows) {
+export function fillTable(selector, rows, notes) {
   const table = find(selector);
   const body = /** @type {HTMLTableSectionElement} */ (table.querySelector('tbody'));
   const heads = Array.from(table.querySelectorAll('thead th'), head => head.textContent ?? '');
-  while (body.rows.length > rows.length) {
+  const step = notes === undefined ? 1 : 2;
+  while (body.rows.length > step * rows.length) {
     body.deleteRow(-1);
   }
   rows.forEach((cells, index) => {
-    const row = body.rows[index] ?? addRow(body, heads);
+    const row = body.rows[step * index] ?? addRow(body, heads);
     cells.forEach((cell, column) => write(row.cells[column], cell));
+    if (notes !== undefined) {
+      const below = body.rows[step * index + 1] ?? addNote(body, heads.length);
+      write(below.cells[0], notes[index]);
+      below.hidden = notes[index] === '';
+      row.classList.toggle('explained', !below.hidden);
+    }
   });
   table.closest('section')?.toggleAttribute('hidden', rows.length === 0);
 }
@@ -73,6 +81,20 @@ function addRow(body, heads) {
     cell.setAttribute('data-head', head);
     row.append(cell);
   });
+  return row;
+}
+
+/**
+ * @param {HTMLTableSectionElement} body
+ * @param {number} columns
+ */
+function addNote(body, columns) {
+  const row = body.insertRow();
+  row.setAttribute('role', 'row');
+  row.className = 'explanation';
+  const cell = row.insertCell();
+  cell.setAttribute('role', 'cell');
+  cell.colSpan = columns;
   return row;
 }
 

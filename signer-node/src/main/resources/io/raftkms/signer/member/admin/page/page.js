@@ -1,8 +1,9 @@
+import { ChainTable } from './chains.js';
 import { find, write } from './dom.js';
 import { LatencyPlot } from './latency.js';
 import { showLeaders } from './leaders.js';
 import { askMember } from './reports.js';
-import { showChains, showLinks, showMembers } from './tables.js';
+import { showLinks, showMembers } from './tables.js';
 import { clock } from './text.js';
 import { showWarnings } from './warnings.js';
 
@@ -10,6 +11,7 @@ import { showWarnings } from './warnings.js';
 
 const PAUSE_MS = 2000;
 
+const chains = new ChainTable(showLinks);
 const latency = new LatencyPlot(find('#latency'));
 
 /** When the member answered last; null before its first answer. */
@@ -20,21 +22,29 @@ let answeredAt = /** @type {number | null} */ (null);
  * @param {import('./reports.js').Live} live
  */
 function show(status, live) {
-  const { signing, headline, cause, next } = status.verdict;
-  say(headline, signing ? 'SIGNING' : status.sentence, signing ? 'good' : 'bad');
-  explain(cause !== null && !headline.endsWith(cause) ? cause : null, next);
-  document.title = `${signing ? 'SIGNING' : 'NOT SIGNING'} ${status.cluster_id}`;
+  const { summary, health } = status;
+  const signing = summary.total > 0 && summary.signing === summary.total;
+  say(summary.headline, signing ? 'SIGNING' : summary.headline, signing ? 'good' : 'bad');
+  // The cause of a chain is below its row.
+  explain(health.cause, health.next);
+  write(find('#health'), health.healthy ? healthy(status) : { text: 'The cluster is not healthy.', shade: 'bad' });
+  document.title = `${signing ? 'SIGNING' : `${summary.signing} of ${summary.total} sign`} ${status.cluster_id}`;
   write(
     find('#source'),
     `Cluster ${status.cluster_id} as member ${status.self} sees it at ${clock(0)}, term ${status.term}`,
   );
   find('#facts').hidden = false;
+  chains.show(status, live);
   showWarnings(status);
   showMembers(status);
-  showChains(status, live);
-  showLinks(status);
   showLeaders(status, live);
   latency.show(live);
+}
+
+/** @param {import('./reports.js').Status} status */
+function healthy(status) {
+  const answering = status.members.filter(member => member.reachable).length;
+  return `The cluster is healthy: ${status.leader} leads, and ${answering} of ${status.members.length} members answer.`;
 }
 
 /** The old facts stay on the page, with the time at which they were true. */
@@ -43,6 +53,7 @@ function showSilence() {
   const sentence = `UNKNOWN: this member has not answered${since}: open the page of another member`;
   say(sentence, sentence, 'idle');
   explain(null, null);
+  write(find('#health'), '');
   document.title = 'UNKNOWN raftkms';
 }
 

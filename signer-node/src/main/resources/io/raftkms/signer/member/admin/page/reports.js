@@ -1,15 +1,16 @@
 /**
- * What a member reports. Names and meanings are those of the Java records ClusterReport, Verdict, MemberFacts,
- * LedgerReport and LiveReport.
+ * What a member reports. Names and meanings are those of the Java records ClusterReport, ChainStatus,
+ * ChainSummary, ClusterHealth, MemberFacts, LedgerReport and LiveReport.
  *
  * @typedef {{height: number, round: number, step: string}} Mark
  * @typedef {{chain_id: string, public_key: string, address: string, mark: Mark, state: string,
  *     paused_from: number | null}} EnrolledKey
- * @typedef {{chain_id: string, public_key: string, address: string}} UnusedKey
- * @typedef {{chain_id: string, validator: string, state: string, since_seconds: number, last_asked: string | null,
- *     last_error: string | null, round_trip_ms: number | null}} Link
- * @typedef {{version: string, links: Link[],
- *     keys: {chain_id: string, public_key: string, usable: boolean}[],
+ * @typedef {{holder: string, host: string, validator: string, state: string, since_seconds: number,
+ *     last_asked: string | null, last_error: string | null, round_trip_ms: number | null}} Link
+ * @typedef {{chain_id: string, state: string, label: string, signs: boolean, retired: boolean,
+ *     position: string | null, last_signed_ms: number | null, missed_blocks: number | null,
+ *     checked_blocks: number | null, nodes: string[], cause: string | null, next: string | null, links: Link[]}} Chain
+ * @typedef {{version: string, configuration: string | null,
  *     disk: {state: string, warning: string | null} | null,
  *     place: {drained: boolean, applied_index: number, drift: string[], never_leader: boolean,
  *         site: string | null, drill: {site: string, members: string[], seconds_left: number} | null,
@@ -18,31 +19,18 @@
  *     commits: string[] | null, warnings: string[] | null}} Facts
  * @typedef {{name: string, address: string, role: string, reachable: boolean, last_heard_ms: number | null,
  *     behind: number | null, witness: boolean, facts: Facts | null}} Member
- * @typedef {{name: string, address: string, version: string | null, heard_ms: number, reachable: boolean,
- *     links: Link[]}} Relay
- * @typedef {{signing: boolean, headline: string, cause: string | null, next: string | null,
- *     warnings: string[]}} Verdict
- * @typedef {{ready: boolean, sentence: string, verdict: Verdict, cluster_id: string, self: string,
- *     leader: string | null, term: number, members: Member[], relays: Relay[], keys: EnrolledKey[],
- *     unused_keys: UnusedKey[]}} Status
+ * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
+ * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
+ * @typedef {{signing: number, total: number, headline: string}} Summary
+ * @typedef {{health: Health, summary: Summary, chains: Chain[], verdict: {warnings: string[]}, cluster_id: string,
+ *     self: string, leader: string | null, term: number, members: Member[], relays: Relay[],
+ *     keys: EnrolledKey[]}} Status
  *
  * @typedef {{chain_id: string, signed: number, late: number, unanswered: number, refused: number}} ChainCounts
  * @typedef {{name: string, chains: ChainCounts[] | null, requests: number[], slowest_ms: number[]}} LiveMember
  * @typedef {{age_ms: number, term: number, leader: string | null}} LeaderChange
  * @typedef {{period_ms: number, late_ms: number, members: LiveMember[], leaders: LeaderChange[]}} Live
  */
-
-/**
- * Whether a member that answers has this key in its configuration.
- *
- * @param {EnrolledKey} key
- * @param {Status} status
- */
-export function isConfigured(key, status) {
-  return status.members.some(member =>
-    member.facts?.keys.some(own => own.chain_id === key.chain_id && own.public_key === key.public_key),
-  );
-}
 
 /** A member waits up to a second for the others before it answers. */
 const LIMIT_MS = 5000;

@@ -1,10 +1,7 @@
-import { fillTable, find, write } from './dom.js';
-import { isConfigured } from './reports.js';
-import { duration, number, position } from './text.js';
+import { fillTable } from './dom.js';
+import { duration, NONE, number } from './text.js';
 
-/** The tables of members, chains and links. */
-
-const NONE = '–';
+/** The tables of members and links. */
 
 /** When each member answered last, as far as this page has seen. */
 const answered = /** @type {Map<string, number>} */ (new Map());
@@ -22,7 +19,7 @@ export function showMembers(status) {
       member.facts?.version ?? NONE,
     ]),
     ...status.relays.map(relay => [
-      `relay:${relay.name}`,
+      relay.title,
       relayRole(relay),
       relay.address,
       NONE,
@@ -84,79 +81,17 @@ function contact(member, self) {
 }
 
 /**
- * @param {import('./reports.js').Status} status
- * @param {import('./reports.js').Live} live
+ * @param {import('./reports.js').Chain[]} chains those whose links are shown, in their order
  */
-export function showChains(status, live) {
-  fillTable(
-    '#chains',
-    status.keys.map(key => {
-      const counts = isConfigured(key, status) ? count(key.chain_id, live) : null;
-      return [
-        key.chain_id,
-        key.address,
-        keyState(key),
-        position(key.mark),
-        ...(counts === null ? [NONE, NONE, NONE, NONE] : counts.map(number)),
-      ];
-    }),
-  );
-  const silent = live.members.filter(member => member.chains === null).map(member => member.name);
-  write(
-    find('#chains-note'),
-    `Requests since each member's start${silent.length === 0 ? '' : `, without those of ${silent.join(', ')}`}.` +
-      ` Late: signed after more than ${duration(live.late_ms)}. Unanswered: the node asks again.` +
-      status.members.flatMap(guesses).join(''),
-  );
-}
-
-/** @param {import('./reports.js').Member} member */
-function guesses(member) {
-  return (member.facts?.place?.guesses ?? []).map(
-    one =>
-      ` Votes of ${one.chain_id} that ${member.name} guessed: ${number(one.right)} right, ${number(one.late)} late,` +
-      ` ${number(one.wrong)} wrong.`,
-  );
-}
-
-/**
- * The signed, late, unanswered and refused requests of all members.
- *
- * @param {string} chainId
- * @param {import('./reports.js').Live} live
- */
-function count(chainId, live) {
-  const counts = live.members.flatMap(member => member.chains ?? []).filter(chain => chain.chain_id === chainId);
-  return [
-    counts.reduce((sum, chain) => sum + chain.signed, 0),
-    counts.reduce((sum, chain) => sum + chain.late, 0),
-    counts.reduce((sum, chain) => sum + chain.unanswered, 0),
-    counts.reduce((sum, chain) => sum + chain.refused, 0),
-  ];
-}
-
-/**
- * @param {import('./reports.js').EnrolledKey} key
- * @returns {import('./dom.js').Cell}
- */
-function keyState(key) {
-  const from = key.paused_from === null ? '' : ` from height ${key.paused_from} on`;
-  return { text: key.state + from, shade: key.state === 'enrolled' ? 'good' : 'bad' };
-}
-
-/** @param {import('./reports.js').Status} status */
-export function showLinks(status) {
-  const holders = [
-    ...status.members.map(member => ({ name: member.name, links: member.facts?.links ?? [] })),
-    ...status.relays.filter(relay => relay.reachable).map(relay => ({ name: `relay:${relay.name}`, links: relay.links })),
-  ];
+export function showLinks(chains) {
   fillTable(
     '#links',
-    holders.flatMap(holder =>
-      holder.links.map(link => [
-        holder.name,
+    chains.flatMap(chain =>
+      chain.links.map(link => [
+        chain.chain_id,
+        link.holder,
+        link.host,
         link.validator,
-        link.chain_id,
         linkState(link),
         link.round_trip_ms === null ? NONE : duration(link.round_trip_ms),
         link.last_asked ?? NONE,

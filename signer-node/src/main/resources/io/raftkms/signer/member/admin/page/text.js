@@ -1,5 +1,8 @@
 /** Numbers and times as text. */
 
+/** In a cell without a value. */
+export const NONE = '–';
+
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
 const HOUR = 60 * MINUTE;
@@ -41,14 +44,4 @@ export function duration(ms) {
  */
 export function clock(ageMs) {
   return (ageMs < DAY / 2 ? TIME : DATE_AND_TIME).format(Date.now() - ageMs);
-}
-
-/**
- * A mark at the end of a height comes from an enrolment or import, and not from a signature.
- *
- * @param {import('./reports.js').Mark} mark
- */
-export function position(mark) {
-  const endOfHeight = mark.round === 2 ** 31 - 1;
-  return endOfHeight ? `nothing above height ${mark.height}` : `${mark.height}/${mark.round}/${mark.step}`;
 }

@@ -1,0 +1,108 @@
+import { fillTable, find, write } from './dom.js';
+import { duration, NONE, number } from './text.js';
+
+/** More chains than this get a filter, and the rest of the table is folded. */
+const FEW = 12;
+
+/** The table of chains. The member has sorted it: chains that need an operator come first. */
+export class ChainTable {
+  #filter = /** @type {HTMLInputElement} */ (find('#filter'));
+  #unfolded = false;
+  #draw = () => {};
+  #shown;
+
+  /** @param {(chains: import('./reports.js').Chain[]) => void} shown is told which chains the table shows */
+  constructor(shown) {
+    this.#shown = shown;
+    this.#filter.addEventListener('input', () => this.#draw());
+    find('#all').addEventListener('click', () => {
+      this.#unfolded = !this.#unfolded;
+      this.#draw();
+    });
+  }
+
+  /**
+   * @param {import('./reports.js').Status} status
+   * @param {import('./reports.js').Live} live
+   */
+  show(status, live) {
+    this.#draw = () => {
+      const wanted = this.#filter.value.trim().toLowerCase();
+      const matching = status.chains.filter(chain =>
+        [chain.chain_id, chain.label, ...chain.nodes].some(text => text.toLowerCase().includes(wanted)),
+      );
+      const chains = this.#unfolded ? matching : matching.slice(0, FEW);
+      fillTable('#chains', chains.map(chain => row(chain, live)), chains.map(explanation));
+      this.#shown(chains);
+      find('#filter-row').hidden = status.chains.length <= FEW && wanted === '';
+      find('#more-row').hidden = matching.length <= FEW;
+      write(find('#more'), rest(matching.slice(chains.length)));
+      write(find('#all'), this.#unfolded ? 'Show fewer' : `Show all ${matching.length}`);
+      write(find('#chains-note'), note(status, live, chains));
+    };
+    this.#draw();
+  }
+}
+
+/**
+ * @param {import('./reports.js').Chain} chain
+ * @param {import('./reports.js').Live} live
+ * @returns {import('./dom.js').Cell[]}
+ */
+function row(chain, live) {
+  const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
+  return [
+    chain.chain_id,
+    { text: chain.label, shade: chain.signs ? 'good' : chain.retired ? 'idle' : 'bad' },
+    chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
+    chain.missed_blocks === null ? NONE : `${chain.missed_blocks} of ${chain.checked_blocks}`,
+    chain.position ?? NONE,
+    chain.nodes.join(', ') || NONE,
+    .../** @type {const} */ (['signed', 'late', 'unanswered', 'refused']).map(kind =>
+      number(counts.reduce((sum, one) => sum + one[kind], 0)),
+    ),
+  ];
+}
+
+/**
+ * Without a leader, all chains have the cause that stands below the heading.
+ *
+ * @param {import('./reports.js').Chain} chain
+ */
+function explanation(chain) {
+  return chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
+}
+
+/**
+ * "And 188 more: 2 paused, 186 signing."
+ *
+ * @param {import('./reports.js').Chain[]} chains
+ */
+function rest(chains) {
+  const labels = [...new Set(chains.map(chain => chain.label))];
+  const counts = labels.map(label => `${chains.filter(chain => chain.label === label).length} ${label}`);
+  return chains.length === 0 ? '' : `And ${chains.length} more: ${counts.join(', ')}.`;
+}
+
+/**
+ * @param {import('./reports.js').Status} status
+ * @param {import('./reports.js').Live} live
+ * @param {import('./reports.js').Chain[]} shown
+ */
+function note(status, live, shown) {
+  const silent = live.members.filter(member => member.chains === null).map(member => member.name);
+  const guesses = status.members.flatMap(member =>
+    (member.facts?.place?.guesses ?? [])
+      .filter(one => shown.some(chain => chain.chain_id === one.chain_id))
+      .map(
+        one =>
+          ` Votes of ${one.chain_id} that ${member.name} guessed: ${number(one.right)} right,` +
+          ` ${number(one.late)} late, ${number(one.wrong)} wrong.`,
+      ),
+  );
+  return (
+    `Missed blocks need rpc. The last four columns count requests since each member's start` +
+    `${silent.length === 0 ? '' : `, without those of ${silent.join(', ')}`}.` +
+    ` Late: signed after more than ${duration(live.late_ms)}. Unanswered: the node asks again.${guesses.join('')}`
+  );
+}
