@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.commits;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,6 +53,6 @@ public record ChainObservation(
             int blocksSeen,
             int missed,
             int signedButMissing,
-            long missedInARow,
-            long signedButMissingInARow) {}
+            @JsonProperty("missed_in_a_row") long missedInARow,
+            @JsonProperty("signed_but_missing_in_a_row") long signedButMissingInARow) {}
 }

@@ -86,6 +86,8 @@ class ChainObservationTest {
         ChainObservation expected = new ChainObservation(
                 CHAIN, 104L, 300L, false, null, null, List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1)));
         assertThat(seen()).isEqualTo(expected);
+        assertThat(Json.LENIENT.writeValueAsString(seen()))
+                .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1}");
         assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
                 .isEqualTo(expected);
 
