@@ -282,7 +282,10 @@ class CommitWatchTest {
         includeVoteOfACopy(FIRST + 18);
         node.fail("/commit");
         lookAt(FIRST + 20);
-        assertThat(watch.warnings()).singleElement().asString().contains("older blocks have not been searched");
+        assertThat(watch.warnings())
+                .singleElement()
+                .asString()
+                .contains("chain chain-1: older blocks have not been searched for signatures of " + address);
 
         node.recover();
         lookAt(FIRST + 21);
