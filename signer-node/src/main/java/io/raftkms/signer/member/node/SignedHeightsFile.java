@@ -1,6 +1,8 @@
 package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.cluster.ClusterMember.Submission;
+import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.memory.DataDirectory;
@@ -19,6 +21,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -43,6 +48,8 @@ final class SignedHeightsFile {
     private final RestoreMark restored;
     /** True from a start on a copy until the ledger has no mark left that it believes. */
     private volatile boolean copy;
+    /** The ledger does not show these keys for long: a fast chain confirms a mark between two checks. */
+    private final Set<KeyId> distrusted = ConcurrentHashMap.newKeySet();
 
     private volatile Optional<SignedHeights> written;
     private volatile String failure;
@@ -75,7 +82,10 @@ final class SignedHeightsFile {
      */
     private boolean isBelievedFromACopy(KeyState state) {
         LedgerState ledger = member.ledger();
-        if (!copy || state.sealed() || ledger.version() < KnownVersions.firstWithUnconfirmedMarks()) {
+        if (!copy
+                || distrusted.contains(state.key())
+                || state.sealed()
+                || ledger.version() < KnownVersions.firstWithUnconfirmedMarks()) {
             return false;
         }
         return state.doubt()
@@ -142,14 +152,21 @@ final class SignedHeightsFile {
                         + " again once the chain has confirmed where it is",
                 state.key().chainId(),
                 state.mark());
+        CompletableFuture<Void> unused = member.submit(distrust(state)).thenAccept(outcome -> {
+            if (outcome instanceof Submission.Applied applied && !(applied.answer() instanceof Answer.Refused)) {
+                distrusted.add(state.key());
+            }
+        });
+    }
+
+    private Command distrust(KeyState state) {
         if (member.ledger().hasConfirmations()) {
-            member.submit(new Command.Distrust(state.key()));
-            return;
+            return new Command.Distrust(state.key());
         }
         // In an older ledger only a raise makes a mark unconfirmed, however small it is.
         HeightRoundStep end = HeightRoundStep.endOf(state.mark().height());
         HeightRoundStep above = end.equals(state.mark()) ? HeightRoundStep.endOf(end.height() + 1) : end;
-        member.submit(new Command.Raise(state.key(), new Enrolment.Floor(above, Optional.empty())));
+        return new Command.Raise(state.key(), new Enrolment.Floor(above, Optional.empty()));
     }
 
     /** Writes the file if the keys have got further than it says. The thread that stops the member calls it, too. */

@@ -108,6 +108,28 @@ class SignedHeightsFileTest {
         assertThat(data.restored()).doesNotExist();
     }
 
+    @Test
+    void aMarkThatIsConfirmedBetweenTwoChecksIsNotDistrustedAgain() throws Exception {
+        DataDirectory data = new DataDirectory(Files.createDirectory(home.resolve("data")));
+        Files.createFile(data.restored());
+        FakeMember member = signedUpTo(1000);
+        member.lead(1);
+        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithConfirmations()));
+        SignedHeightsFile record = new SignedHeightsFile(member, home);
+        record.check();
+        member.commit(member.lastSubmitted());
+        long since =
+                member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().since();
+        member.commit(new Command.Confirm(KEY, since, 1002));
+        assertThat(member.ledger().key(KEY).orElseThrow().doubt()).isEmpty();
+
+        assertThat(record.isAheadOfLedger(KEY)).isFalse();
+        record.check();
+
+        assertThat(member.submitted).hasSize(1);
+        assertThat(data.restored()).doesNotExist();
+    }
+
     /** The key may have signed the first blocks since the backup. */
     @Test
     void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain() throws Exception {
