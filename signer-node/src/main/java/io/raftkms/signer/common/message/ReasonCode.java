@@ -42,7 +42,7 @@ public enum ReasonCode {
     BEYOND_JUMP_LIMIT(
             "the node asks for a height far above the mark",
             "height is too far above the last one",
-            s -> confirming("the height", s)),
+            s -> confirming("the height", false, s)),
     MALFORMED(
             "the request is malformed",
             "sign bytes do not decode to this chain and position",
@@ -50,7 +50,7 @@ public enum ReasonCode {
     UNCONFIRMED(
             "the mark is unconfirmed",
             "the chain has not confirmed the high-water mark yet",
-            s -> confirming("the mark", s)),
+            s -> confirming("the mark", true, s)),
     GUESSED(
             "an earlier leader may have signed another vote there",
             "another vote was reserved here by a member that led before, and may have been signed",
@@ -244,14 +244,18 @@ public enum ReasonCode {
         return advice.apply(situation);
     }
 
-    /** The chain confirms an unconfirmed mark and a jump beyond the limit in the same ways. */
-    private static String confirming(String what, Situation s) {
+    /** The chain confirms an unconfirmed mark and a jump beyond the limit in the same ways.
+     *
+     * @param byNodeInOldLog whether the node's requests confirm it in a log before version 4, too
+     */
+    private static String confirming(String what, boolean byNodeInOldLog, Situation s) {
         if (s.haltedAt().isPresent()) {
             long height = s.haltedAt().getAsLong();
             return "only if the chain waits for this validator at height " + height + ", and nobody has signed with the"
                     + " key at that height, run this and then restart the node: " + s.chainCommand("state raise")
                     + " --height " + (height - 1) + " --chain-waits";
         }
+        String byNode = "nothing to do: the node confirms " + what + " with precommits for two blocks in a row";
         return switch (s.rpc()) {
             case CONFIRMS -> "nothing to do: the chain's RPC confirms " + what + " in about two blocks";
             case NEEDS_UPGRADE ->
@@ -261,7 +265,12 @@ public enum ReasonCode {
                 s.request().onlyNil()
                         ? "the node votes for nil, which does not confirm " + what + "; run this with the URL of a"
                                 + " node's RPC: " + s.chainCommand("state confirm") + " --rpc URL"
-                        : "nothing to do: the node confirms " + what + " with precommits for two blocks in a row";
+                        : byNode;
+            case NONE_AND_OLD_LOG ->
+                byNodeInOldLog && !s.request().onlyNil()
+                        ? byNode
+                        : "the chain can confirm " + what + " only after the upgrade; once all members are upgraded: "
+                                + s.command("cluster finalize-upgrade");
         };
     }
 

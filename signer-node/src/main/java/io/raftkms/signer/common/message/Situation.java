@@ -42,6 +42,8 @@ public record Situation(
     public enum Rpc {
         /** The chain has no {@code rpc}, or it does not answer. */
         NONE,
+        /** Likewise, and the log is of a version before 4: neither a command nor the node confirms a jump. */
+        NONE_AND_OLD_LOG,
         /** It could, but the log is of a version before 4. */
         NEEDS_UPGRADE,
         CONFIRMS

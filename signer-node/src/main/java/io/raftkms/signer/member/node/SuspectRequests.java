@@ -26,8 +26,10 @@ final class SuspectRequests implements LinkEvents {
 
     private static final Logger LOG = LoggerFactory.getLogger(SuspectRequests.class);
     private static final String CONFLICT = "conflict";
-    private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position: `raftkms audit conflicts"
-            + " -c FILE` names the node that asked; look for a second node with the key";
+    private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
+    /** Only the status fills in the path, so the log does not get this. */
+    private static final String WHO_ASKED =
+            ": `raftkms audit conflicts -c FILE` names the node that asked; look for a second node with the key";
 
     private record Seen(String sentence, long atNanos) {}
 
@@ -42,7 +44,7 @@ final class SuspectRequests implements LinkEvents {
     /** The double-sign rule refused a request while this member led. */
     void refused(RefusalReason reason) {
         if (reason == RefusalReason.CONFLICT) {
-            remember(CONFLICT, TWO_AT_ONE_POSITION);
+            remember(CONFLICT, TWO_AT_ONE_POSITION, WHO_ASKED);
         }
     }
 
@@ -52,8 +54,8 @@ final class SuspectRequests implements LinkEvents {
             remember(
                     link.toString(),
                     "refused " + link.validator() + ": "
-                            + why.map(Reason::sentence).orElse("another chain")
-                            + "; correct the chain id in raftkms.toml or the" + " node's address");
+                            + why.map(Reason::sentence).orElse("another chain"),
+                    "; correct the chain id in raftkms.toml or the" + " node's address");
         } else if (request instanceof PrivvalRequest.OfChain) {
             last.remove(link.toString());
         }
@@ -72,10 +74,10 @@ final class SuspectRequests implements LinkEvents {
         return last.values().stream().filter(this::isRecent).map(Seen::sentence).toList();
     }
 
-    private void remember(String kind, String sentence) {
-        Seen before = last.put(kind, new Seen(sentence, nanoTime.getAsLong()));
+    private void remember(String kind, String sentence, String advice) {
+        Seen before = last.put(kind, new Seen(sentence + advice, nanoTime.getAsLong()));
         if (before == null || !isRecent(before)) {
-            LOG.warn("{}", sentence);
+            LOG.warn("{}; raftkms cluster status says what to do", sentence);
         }
     }
 

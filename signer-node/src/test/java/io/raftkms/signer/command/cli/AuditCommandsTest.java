@@ -13,6 +13,7 @@ import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.BlockId;
@@ -20,10 +21,15 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.config.ProcessSettings.AuditSettings;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.audit.AuditLog;
 import io.raftkms.signer.member.audit.AuditLog.AuditOwner;
+import io.raftkms.signer.member.signing.LinkEvents.Outcome;
+import io.raftkms.signer.member.signing.LinkSettings.LinkId;
+import io.raftkms.signer.member.signing.LinkSettings.RelayCopy;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Arrays;
@@ -80,6 +86,24 @@ class AuditCommandsTest {
         assertThat(one.at("/validator").asText()).isEqualTo(NODE);
         assertThat(one.at("/asked/sign_bytes").asText()).isEqualTo(asked);
         assertThat(one.at("/reserved/sign_bytes").asText()).isEqualTo(reserved);
+    }
+
+    @Test
+    void conflictsNameTheCopyOfTheRelayThatAsked() throws Exception {
+        BlockId nil = new BlockId(ByteString.EMPTY, 0, ByteString.EMPTY);
+        Vote vote = new Vote(Step.PREVOTE.messageType(), 5, 0, nil, TEN, ByteString.EMPTY);
+        RelayCopy copy = new RelayCopy("10.0.0.6", "val-2:26679", NODE);
+        try (AuditLog log = written(ELEVEN)) {
+            log.answered(
+                    new LinkId("chain-1", "relay:node", Optional.of(copy)),
+                    new PrivvalRequest.SignVote("chain-1", vote, false),
+                    Outcome.REFUSED,
+                    Optional.of(ReasonCode.CONFLICT.because()),
+                    Duration.ZERO);
+        }
+
+        assertThat(CommandRun.in(directory, "audit", "conflicts", "audit").out())
+                .contains("asked by relay:node at 10.0.0.6 (val-2:26679), node " + NODE);
     }
 
     @Test

@@ -74,6 +74,14 @@ class ReasonCodeTest {
     }
 
     @Test
+    void nodeConfirmsAMarkButNoJumpInAnOldLog() {
+        Situation old = situation(MEMBER, Rpc.NONE_AND_OLD_LOG, RUNS, HeightRoundStep.endOf(20), false);
+
+        assertThat(ReasonCode.UNCONFIRMED.advice(old)).startsWith("nothing to do");
+        assertThat(ReasonCode.BEYOND_JUMP_LIMIT.advice(old)).endsWith("raftkms cluster finalize-upgrade -c " + FILE);
+    }
+
+    @Test
     void nodeThatRestartsAtRoundZeroOfALongHaltHasNotLostTheHeight() {
         HeightRoundStep mark = new HeightRoundStep(500, 7, Step.PREVOTE);
 

@@ -23,6 +23,25 @@ class SignerMetricsTest {
 
     private final SignerMetrics metrics = new SignerMetrics();
 
+    /** Prometheus sees no increase in the first value of a series. */
+    @Test
+    void countersOfRareRefusalsExistBeforeTheFirstOne() {
+        metrics.chains(() -> List.of("one"));
+        metrics.answered(
+                new LinkId("one", "n"),
+                VOTE,
+                Outcome.REFUSED,
+                Optional.of(ReasonCode.PAUSED.because("one")),
+                Duration.ZERO);
+
+        assertThat(lines())
+                .contains(
+                        "raftkms_unsigned_total{chain=\"one\",code=\"paused\"} 1",
+                        "raftkms_unsigned_total{chain=\"one\",code=\"conflict\"} 0",
+                        "raftkms_requests_total{chain=\"one\",kind=\"proposal\",outcome=\"refused\",validator=\"n\"} 0",
+                        "raftkms_requests_total{chain=\"one\",kind=\"raw\",outcome=\"refused\",validator=\"n\"} 0");
+    }
+
     @Test
     void countsAnswersByChainNodeKindAndOutcome() {
         metrics.answered(LINK, VOTE, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), Duration.ofMillis(1));

@@ -326,6 +326,24 @@ class RequestHandlerTest {
     }
 
     @Test
+    void eachOfItsOwnChecksHasACode() throws Exception {
+        refusal(new PrivvalRequest.PubKey("other"), PrivvalReply.Answered.PUB_KEY);
+        refusal(Requests.request(Requests.prevote(0)), PrivvalReply.Answered.VOTE);
+        refusal(Requests.request(Requests.prevote(MAX_HEIGHT + 1)), PrivvalReply.Answered.VOTE);
+        refusal(new PrivvalRequest.RawBytes(ByteString.copyFromUtf8("x")), PrivvalReply.Answered.RAW_BYTES);
+        leader.heard(false);
+        assertResets(new PrivvalRequest.Ping(), CloseReason.LACK_OF_LEADER, "no leader");
+
+        assertThat(owner.codes)
+                .containsExactly(
+                        ReasonCode.WRONG_CHAIN,
+                        ReasonCode.INVALID_REQUEST,
+                        ReasonCode.ABOVE_MAX_HEIGHT,
+                        ReasonCode.RAW_BYTES_OFF,
+                        ReasonCode.NO_LEADER);
+    }
+
+    @Test
     void passesRefusalsOfTheClusterOn() throws Exception {
         decide(new SignatureResult.Refused(ReasonCode.CONFLICT.because()));
         assertThat(refusal(Requests.request(Requests.prevote(7)), PrivvalReply.Answered.VOTE))
@@ -405,6 +423,7 @@ class RequestHandlerTest {
         private final List<LinkState> states = new ArrayList<>();
         private final List<Outcome> outcomes = new ArrayList<>();
         private final List<CloseReason> endings = new ArrayList<>();
+        private final List<ReasonCode> codes = new ArrayList<>();
         private Reason reason;
 
         @Override
@@ -423,6 +442,7 @@ class RequestHandlerTest {
                 Optional<Reason> why,
                 Duration took) {
             outcomes.add(outcome);
+            why.ifPresent(reason -> codes.add(reason.code()));
         }
 
         @Override

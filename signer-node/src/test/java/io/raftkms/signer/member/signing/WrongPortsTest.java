@@ -11,6 +11,7 @@ import io.raftkms.signer.command.simulator.NodeSettings.AcceptGeneration;
 import io.raftkms.signer.command.simulator.SimulatedValidator;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ValidatorSettings.ValidatorAddress;
+import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.Dialer.Transport;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
 import java.io.IOException;
@@ -53,7 +54,12 @@ class WrongPortsTest {
     }
 
     private static void awaitError(ValidatorLinks member, String text) {
-        await().until(() -> member.status().get(0).lastError().orElse("").contains(text));
+        await().until(() -> member.status()
+                .get(0)
+                .error()
+                .filter(error -> error.code() == ReasonCode.WRONG_PORT
+                        && error.sentence().contains(text))
+                .isPresent());
     }
 
     @Test
