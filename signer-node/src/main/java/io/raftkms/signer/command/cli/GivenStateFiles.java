@@ -86,8 +86,7 @@ final class GivenStateFiles {
      * @throws CommandException if a file is of another key or chain: the right one is then missing
      */
     Given highest(String chainId, ConsensusPublicKey key) {
-        boolean proven = files.stream()
-                .anyMatch(file -> ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Reusable);
+        boolean proven = provesKey(chainId, key);
         for (Given file : files) {
             Optional<String> foreign = whyForeign(file, chainId, key, proven);
             if (foreign.isPresent()) {
@@ -124,6 +123,20 @@ final class GivenStateFiles {
                 ? Optional.of("another file of Horcrux can be higher. Stop all cosigners, and give both state files of"
                         + " each of them: the highest counts")
                 : Optional.empty();
+    }
+
+    /** A warning if the files are those of Horcrux, and none has a signature by the key. */
+    Optional<String> unproven(String chainId, ConsensusPublicKey key) {
+        return files.stream().anyMatch(GivenStateFiles::isOfHorcrux) && !provesKey(chainId, key)
+                ? Optional.of(
+                        "none of these files has a signature by this key, so they may be those of another validator."
+                                + " Give the files named CHAIN_priv_validator_state.json too")
+                : Optional.empty();
+    }
+
+    private boolean provesKey(String chainId, ConsensusPublicKey key) {
+        return files.stream()
+                .anyMatch(file -> ImportedState.of(file.state(), chainId, key) instanceof ImportedState.Reusable);
     }
 
     private static boolean isOfHorcrux(Given file) {

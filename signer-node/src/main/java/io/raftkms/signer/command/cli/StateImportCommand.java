@@ -128,6 +128,8 @@ final class StateImportCommand extends BaseCommand {
             String to = handedOver.map(Handover.Keys::clusterId).orElse(null);
             Optional<Duration> age = age(content);
             EnrolmentReport plan = connection.post(PATH, request(content, to, true), EnrolmentReport.class);
+            files.unproven(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()))
+                    .ifPresent(text -> say("warning: " + text));
             if (!plan.already()) {
                 handedOver.ifPresent(
                         keys -> keys.requireFresh(environment.clock().instant()));

@@ -73,8 +73,6 @@ final class ChainCommits {
     private HaltWatch halt;
     private ChainValidators validators;
     private long next = NOT_BEGUN;
-    /** The first height of the row of commits that are compared one by one. */
-    private long rowStart;
     /** Whether commits were left out after an interruption, and have not been searched since. */
     private boolean skipped;
 
@@ -85,11 +83,15 @@ final class ChainCommits {
 
     /** The search through the blocks below the row, for one key. */
     private static final class OlderBlocks {
+        /** The first height whose commit is compared for this key. */
+        private final long rowStart;
+
         private final RetryPause retry;
         private boolean searched;
         private Optional<String> warning = Optional.empty();
 
-        OlderBlocks(LongSupplier nanoTime) {
+        OlderBlocks(long rowStart, LongSupplier nanoTime) {
+            this.rowStart = rowStart;
             this.retry = new RetryPause(nanoTime);
         }
     }
@@ -211,7 +213,7 @@ final class ChainCommits {
             beginRow(next);
         }
         for (WatchedKey key : List.copyOf(keys.values())) {
-            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(nanoTime)));
+            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(next, nanoTime)));
         }
         compareUpTo(newest);
 
@@ -231,7 +233,6 @@ final class ChainCommits {
     /** The blocks below a row are not compared, so they have to be searched. */
     private void beginRow(long height) {
         next = height;
-        rowStart = height;
         skipped = false;
         searches.clear();
     }
@@ -264,7 +265,8 @@ final class ChainCommits {
             }
         }
         Optional<String> trouble = search.trouble()
-                .or(() -> search.newest() < rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
+                .or(() ->
+                        search.newest() < older.rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
         older.searched = trouble.isEmpty();
         older.warning =
                 trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "

@@ -50,6 +50,12 @@ class ImportFromHorcruxTest {
     }
 
     @Test
+    void filesOfSharesAloneProveNoKey() throws IOException {
+        assertThat(imports("@/cosigner_3" + PART).err()).contains("those of another validator");
+        assertThat(imports(ALL).err()).doesNotContain("those of another validator");
+    }
+
+    @Test
     void damagedFileIsNotPassedOver() throws IOException {
         Home.write(scene.file("cosigner_1" + PART), "");
 

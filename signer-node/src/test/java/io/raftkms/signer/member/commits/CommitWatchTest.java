@@ -277,6 +277,19 @@ class CommitWatchTest {
     }
 
     @Test
+    void searchForAKeyThatIsEnrolledLaterIsNotDoneByANodeThatLags() {
+        member.commitAtOnce();
+        lookAt(FIRST);
+        lookAt(FIRST + 10);
+        KeyId later = new KeyId(CHAIN, new RecordedKey(2).publicKey());
+        member.commit(new Command.Enrol(later, new Enrolment.NewChain(1)));
+
+        lookAt(FIRST + 2);
+
+        assertThat(watch.warnings()).anyMatch(line -> line.contains("older blocks have not been searched"));
+    }
+
+    @Test
     void failedSearchIsRepeatedWhileNewCommitsAreCompared() {
         member.commitAtOnce();
         includeVoteOfACopy(FIRST + 18);
