@@ -1,9 +1,9 @@
 package io.raftkms.signer.command.simulator;
 
-import io.raftkms.consensus.PlainCause;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -121,7 +121,7 @@ public final class ConformanceList {
         } catch (CheckFailedException failed) {
             failure = failed.getMessage();
         } catch (Exception failed) {
-            failure = PlainCause.of(failed);
+            failure = Objects.requireNonNullElse(failed.getMessage(), "the check could not run");
         }
         Duration took = Duration.ofNanos(System.nanoTime() - began);
         List<String> broken = probe.takeBrokenPromises();

@@ -132,7 +132,12 @@ final class RequestTroubles {
     private Situation situation(Holder holder, OptionalLong haltedAt) {
         Situation.Rpc rpc;
         if (chain.observed().filter(seen -> seen.trouble() == null).isEmpty()) {
-            rpc = Situation.Rpc.NONE;
+            // An older leader reports nothing about chains.
+            boolean oldLog = report.leading()
+                    .filter(leader -> leader.facts().chains() == null
+                            || !leader.facts().chains().confirmations())
+                    .isPresent();
+            rpc = oldLog ? Situation.Rpc.NONE_AND_OLD_LOG : Situation.Rpc.NONE;
         } else {
             boolean confirms = report.leading().orElseThrow().facts().chains().confirmations();
             rpc = confirms ? Situation.Rpc.CONFIRMS : Situation.Rpc.NEEDS_UPGRADE;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.admin;
 
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ChainEvidence.HeldKey;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
@@ -100,7 +101,12 @@ final class StatusWarnings {
 
     private void ofRelay(Relay relay) {
         if (relay.reachable()) {
-            relay.warnings().forEach(warning -> warnings.add("relay " + relay.name() + ": " + warning));
+            relay.warnings()
+                    .forEach(warning -> warnings.add("relay " + relay.name()
+                            + (relay.title().equals(RelayIdentity.commonName(relay.name()))
+                                    ? ""
+                                    : " on " + relay.host())
+                            + ": " + warning));
         } else {
             warnings.add(silence(relay.name(), relay.host(), relay.heardMs()));
         }
