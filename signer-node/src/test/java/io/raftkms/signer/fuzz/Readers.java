@@ -28,6 +28,7 @@ final class Readers {
             entry("signer.common.config.ConfigurationListing", "text of a configuration that was read before"),
             entry("consensus.memory.StartChecks", "its files are read by decoders"),
             entry("signer.member.admin.MemberRoutes", "/proc, from the kernel"),
+            entry("signer.relay.RelayProcess", "the name of its host, from the kernel"),
             entry("signer.common.key.SecretFile", "hands the bytes to the decoders of key files"),
             entry("signer.command.cli.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry("signer.command.cli.TmkmsStateFiles", "hands the bytes to StateFile"),

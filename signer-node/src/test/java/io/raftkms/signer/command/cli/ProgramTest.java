@@ -118,8 +118,8 @@ class ProgramTest {
         IllegalStateException failure = new IllegalStateException("boom");
 
         assertThat(printed(failure, false))
-                .isEqualTo("1\nRK-0001 Unexpected error\n" + "  boom\n  To do: "
-                        + MessageCode.UNEXPECTED.toDo() + "\n");
+                .isEqualTo(
+                        "1\nRK-0001 Unexpected error\n" + "  boom\n  To do: " + MessageCode.UNEXPECTED.toDo() + "\n");
         assertThat(printed(failure, true)).contains("\tat io.raftkms.signer.command.cli.ProgramTest");
     }
 
