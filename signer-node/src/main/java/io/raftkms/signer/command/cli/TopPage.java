@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
  * each part is limited to a few rows however many chains there are.
  */
 final class TopPage {
-    /** Of an ordinary terminal. */
-    private static final int WIDTH = 80;
+    /** Of an ordinary terminal, without the last column: erasing the rest of a line also erases that one. */
+    private static final int WIDTH = 79;
 
     private static final int MOST_WARNINGS = 3;
     private static final int MOST_CHAINS = 10;

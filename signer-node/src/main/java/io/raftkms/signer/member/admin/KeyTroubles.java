@@ -150,7 +150,7 @@ final class KeyTroubles {
                         headline,
                         headline + " by " + String.join(", ", withholding) + ", so too few members give their share",
                         "only if you lowered the mark yourself, run this on each of these members, with the height that"
-                                + " you chose; " + on(first) + "raftkms cluster shares accept-lowering -c "
+                                + " you chose: " + on(first) + "raftkms cluster shares accept-lowering -c "
                                 + ConfigurationPaths.of(report, first) + " --chain-id "
                                 + StartLine.shellWord(chain.id()) + " --height H")));
     }

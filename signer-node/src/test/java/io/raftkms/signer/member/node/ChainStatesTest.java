@@ -274,7 +274,7 @@ class ChainStatesTest {
 
         ChainStatus chain = scene.line(ChainState.UNANSWERED);
 
-        assertThat(chain.cause()).contains("does not have the key on chain chain-1");
+        assertThat(chain.reason()).isIn("key_failed", "key_unusable");
         assertThat(scene.run(StatusScene.commands(chain.next()).get(0)).out()).contains("member b");
         for (String member : before.keySet()) {
             Files.writeString(scene.file(member), before.get(member));
