@@ -77,14 +77,15 @@ final class StatusText {
     /** What needs attention soon, although votes may be signed now. */
     static List<String> warnings(ClusterReport report) {
         List<String> lines = new ArrayList<>();
+        // These can be alarms, and top shows only the first lines.
+        report.answering().stream()
+                .filter(member -> member.facts().commits() != null)
+                .forEach(member -> lines.addAll(member.facts().commits()));
         report.verdict().warnings().forEach(warning -> lines.add("WARNING: " + warning));
         for (ClusterReport.Member member : report.answering()) {
             MemberFacts facts = member.facts();
             String begin = "WARNING: member " + member.name() + ": ";
             // Members of older versions do not report all of these.
-            if (facts.commits() != null) {
-                lines.addAll(facts.commits());
-            }
             if (facts.certificate() != null && facts.certificate().warning() != null) {
                 lines.add(begin + facts.certificate().warning());
             }

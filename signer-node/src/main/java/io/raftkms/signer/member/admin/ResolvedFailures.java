@@ -14,15 +14,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Leaves out of a member's links what can no longer be wrong: refusals from before an operator enrolled, raised or
- * resumed the key or a guess was returned, and requests that got no answer before the present leader began. The node may ask again only after
- * minutes, and until then a status would name a cause that has ended.
+ * resumed the key or a guess was returned, and requests that got no answer before the present leader began. The node may
+ * ask again only after minutes, and until then a status would name a cause that has ended.
  */
 final class ResolvedFailures {
-    /** What an operator can change about the keys of a chain, and since when it is so. */
-    private record KeyConditions(List<Object> of, long sinceNanos) {}
+    /**
+     * What an operator can change about the keys of a chain.
+     *
+     * @param sinceNanos the last look at which it was different. The change came later, but a refusal between that look and
+     *     the next one may have come after the change, and on a halted chain no other refusal would follow
+     * @param seenNanos the last look
+     */
+    private record KeyConditions(List<Object> of, long sinceNanos, long seenNanos) {}
 
     private final LongSupplier nanoTime;
     private final long start;
@@ -63,17 +70,23 @@ final class ResolvedFailures {
             return false;
         }
         Unsigned last = link.reasons().last();
-        if (last != null && last.reasonCode() == ReasonCode.GUESSED && !hasGuesses(link.chainId(), ledger)) {
+        if (last != null && isOver(last.reasonCode(), link.chainId(), ledger)) {
             return true;
         }
         long begun = link.answers().refused() ? since : ledSinceNanos;
         return begun != start && link.answers().failedMs() >= TimeUnit.NANOSECONDS.toMillis(now - begun);
     }
 
-    private static boolean hasGuesses(String chain, LedgerState ledger) {
-        return ledger.keys().stream()
-                .anyMatch(key ->
-                        key.key().chainId().equals(chain) && !key.guesses().isEmpty());
+    /** For the refusals whose cause the ledger shows. */
+    private static boolean isOver(ReasonCode code, String chain, LedgerState ledger) {
+        Stream<KeyState> keys =
+                ledger.keys().stream().filter(key -> key.key().chainId().equals(chain));
+        return switch (code) {
+            case GUESSED -> keys.allMatch(key -> key.guesses().isEmpty());
+            case PAUSED -> keys.allMatch(key -> key.pause().isEmpty());
+            case UNCONFIRMED -> keys.allMatch(key -> key.doubt().isEmpty());
+            default -> false;
+        };
     }
 
     private long termsSince(String chain, LedgerState ledger, long now) {
@@ -83,8 +96,9 @@ final class ResolvedFailures {
                 .toList();
         return terms.merge(
                         chain,
-                        new KeyConditions(present, start),
-                        (before, first) -> before.of().equals(present) ? before : new KeyConditions(present, now))
+                        new KeyConditions(present, start, now),
+                        (before, first) -> new KeyConditions(
+                                present, before.of().equals(present) ? before.sinceNanos() : before.seenNanos(), now))
                 .sinceNanos();
     }
 

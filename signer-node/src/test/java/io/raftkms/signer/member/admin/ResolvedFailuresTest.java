@@ -26,6 +26,7 @@ class ResolvedFailuresTest {
         member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         member.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.empty())));
         ResolvedFailures ended = new ResolvedFailures(member, () -> now);
+        pass(Duration.ofSeconds(1));
 
         assertThat(left(ended, failed(true, 500)).failures()).isEqualTo(3);
 
@@ -35,6 +36,18 @@ class ResolvedFailuresTest {
 
         pass(Duration.ofSeconds(5));
         assertThat(left(ended, failed(true, 100)).failures()).as("refused anew").isEqualTo(3);
+    }
+
+    @Test
+    void refusalRightAfterAChangeStays() {
+        ResolvedFailures ended = new ResolvedFailures(member, () -> now);
+        pass(Duration.ofSeconds(1));
+        left(ended, failed(true, 500));
+
+        member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
+        pass(Duration.ofSeconds(2));
+
+        assertThat(left(ended, failed(true, 300)).failures()).isEqualTo(3);
     }
 
     @Test

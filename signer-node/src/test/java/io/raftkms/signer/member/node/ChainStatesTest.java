@@ -274,7 +274,8 @@ class ChainStatesTest {
 
         ChainStatus chain = scene.line(ChainState.UNANSWERED);
 
-        assertThat(chain.reason()).isIn("key_failed", "key_unusable");
+        // Which step of the last attempt failed depends on when the self-test of the key ran.
+        assertThat(chain.reason()).isIn("key_failed", "key_unusable", "too_late");
         assertThat(scene.run(StatusScene.commands(chain.next()).get(0)).out()).contains("member b");
         for (String member : before.keySet()) {
             Files.writeString(scene.file(member), before.get(member));
