@@ -33,6 +33,10 @@ public final class FirstMarks {
     /** For members whose home is not known. */
     public static final FirstMarks ANY = new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty());
 
+    /** How a key gets its first mark if the home demands nothing else; the command's options follow. */
+    public static final String IMPORT =
+            "add the stopped signer's state file to this command, or use state init for a new key: raftkms state import";
+
     /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
     public static final String ABOVE =
             "with the height of the chain's newest block as H, at least three blocks after the last signer was stopped";
@@ -82,9 +86,7 @@ public final class FirstMarks {
             return "stop this member for good, because the key was handed to another signer or cluster. To take it back,"
                     + " stop that one, and import its newest state file: raftkms state import" + chain;
         }
-        return signedUpTo(key).isPresent()
-                ? "raftkms state init" + chain + " --height H, " + ABOVE
-                : "raftkms state import (or state init)" + chain;
+        return signedUpTo(key).isPresent() ? "raftkms state init" + chain + " --height H, " + ABOVE : IMPORT + chain;
     }
 
     /**

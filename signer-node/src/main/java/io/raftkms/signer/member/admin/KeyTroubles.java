@@ -1,6 +1,7 @@
 package io.raftkms.signer.member.admin;
 
 import io.raftkms.signer.common.OwnProgram.StartLine;
+import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.threshold.ShareStatus.ShareFacts;
@@ -84,8 +85,8 @@ final class KeyTroubles {
                 .filter(key -> key.chainId().equals(chain.id()))
                 .map(ChainFacts.NotEnrolled::next)
                 .findFirst()
-                .orElse("raftkms state import (or state init) -c " + ConfigurationPaths.of(report, member)
-                        + " --chain-id " + chain.id());
+                .orElse(FirstMarks.IMPORT + " -c " + ConfigurationPaths.of(report, member) + " --chain-id "
+                        + chain.id());
         return ChainTrouble.blocking(ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), on(member) + next));
     }
 

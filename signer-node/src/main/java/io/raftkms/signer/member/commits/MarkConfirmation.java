@@ -1,12 +1,12 @@
 package io.raftkms.signer.member.commits;
 
 import io.raftkms.consensus.ledger.Answer;
-import io.raftkms.consensus.rule.ChainEvidence;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Jump;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.RecentReservations;
+import io.raftkms.consensus.rule.RpcEvidence;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.ChainRpc;
@@ -34,11 +34,11 @@ import org.slf4j.LoggerFactory;
  * <caption>The first row that matches decides; "foreign" is a valid precommit of the key that this ledger has not
  * reserved</caption>
  * <tr><td>a read fails, or a commit is not complete<td>nothing counts; read again
- * <tr><td>a foreign precommit that {@linkplain ChainEvidence#provesAnotherSigner proves another signer}<td>alarm, pause
+ * <tr><td>a foreign precommit that {@linkplain RpcEvidence#provesAnotherSigner proves another signer}<td>alarm, pause
  * <tr><td>a foreign precommit above the mark<td>raise the mark, which begins the evidence again
  * <tr><td>a foreign precommit with a recent time<td>wait: later blocks show whether its signer still runs
  * <tr><td>the node asks for a jump far above the newest block<td>wait
- * <tr><td>the block {@linkplain ChainEvidence#isCompletedBy completes the evidence}<td>confirm
+ * <tr><td>the block {@linkplain RpcEvidence#isCompletedBy completes the evidence}<td>confirm
  * <tr><td>otherwise<td>wait
  * </table>
  *
@@ -63,7 +63,7 @@ final class MarkConfirmation {
     private final LongSupplier nanoTime;
 
     /** A signer that keeps running makes the evidence begin again at every block, so the alarm uses the first one. */
-    private Optional<ChainEvidence> first = Optional.empty();
+    private Optional<RpcEvidence> first = Optional.empty();
 
     private volatile Run run;
     private volatile Optional<NodeStatus> newest = Optional.empty();
@@ -98,7 +98,7 @@ final class MarkConfirmation {
         final long since;
         final Instant began = clock.instant();
         final long beganNanos = nanoTime.getAsLong();
-        Optional<ChainEvidence> evidence = Optional.empty();
+        Optional<RpcEvidence> evidence = Optional.empty();
         /** The newest block from which everything has followed that follows from it. */
         OptionalLong judged = OptionalLong.empty();
         /** Whether commits were compared, and showed no other signer. */
@@ -190,7 +190,7 @@ final class MarkConfirmation {
     }
 
     private Progress judge(NodeStatus block) throws IOException, InterruptedException {
-        ChainEvidence evidence = run.evidence.orElseGet(() -> new ChainEvidence(run.began, block.height()));
+        RpcEvidence evidence = run.evidence.orElseGet(() -> new RpcEvidence(run.began, block.height()));
         run.evidence = Optional.of(evidence);
         first = first.or(() -> Optional.of(evidence));
         List<Precommit> foreign = foreign(precommitsBelow(block));
@@ -211,7 +211,7 @@ final class MarkConfirmation {
         return confirmIfComplete(evidence, block);
     }
 
-    private Progress confirmIfComplete(ChainEvidence evidence, NodeStatus block)
+    private Progress confirmIfComplete(RpcEvidence evidence, NodeStatus block)
             throws IOException, InterruptedException {
         Optional<Long> farAbove = state().jump().map(Jump::height).filter(this::isFarAboveChain);
         if (farAbove.isPresent()) {

@@ -41,7 +41,9 @@ class FirstMarksTest {
 
         marks.requireFile(KEY, AT, Optional.empty());
         marks.requireInit(KEY, new Enrolment.NewChain(1));
-        assertThat(marks.command(KEY)).isEqualTo("raftkms state import (or state init) -c FILE --chain-id chain-1");
+        assertThat(marks.command(KEY))
+                .isEqualTo(
+                        "add the stopped signer's state file to this command, or use state init for a new key: raftkms state import -c FILE --chain-id chain-1");
         assertThat(marks.acceptsStateFilesOf("chain-1")).isTrue();
     }
 

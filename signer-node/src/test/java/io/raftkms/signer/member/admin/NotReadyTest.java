@@ -117,7 +117,7 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertLine("NOT READY: key of chain chain-1 is not enrolled: raftkms state import (or state init) -c FILE"
+        assertLine("NOT READY: key of chain chain-1 is not enrolled: " + FirstMarks.IMPORT + " -c FILE"
                 + " --chain-id chain-1");
     }
 
@@ -130,8 +130,9 @@ class NotReadyTest {
 
         assertLine(
                 "NOT READY: key of chain chian-1 is not enrolled, but on chain chain-1 it is: if chian-1 is mistyped,"
-                        + " correct it in raftkms.toml and run raftkms reload -c FILE; if it is another chain, raftkms state"
-                        + " import (or state init) -c FILE --chain-id chian-1");
+                        + " correct it in raftkms.toml and run raftkms reload -c FILE; if it is another chain, "
+                        + FirstMarks.IMPORT
+                        + " -c FILE --chain-id chian-1");
     }
 
     @Test

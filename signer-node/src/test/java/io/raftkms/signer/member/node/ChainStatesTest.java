@@ -80,7 +80,7 @@ class ChainStatesTest {
                 StatusScene.commands(scene.line(ChainState.NOT_ENROLLED).next()).get(0);
         assertThat(scene.status("").out()).startsWith("NOT READY: key of chain chain-1 is not enrolled: ");
 
-        scene.works(enrol.replace("import (or state init)", "init --new-chain"));
+        scene.works(enrol.replace("state import", "state init --new-chain"));
 
         assertThat(scene.line(CHAIN, ChainState.WAITING_FOR_NODE, chain -> chain.reason() != null)
                         .next())

@@ -22,8 +22,8 @@ import java.util.Objects;
  * @param began when the leader first saw the unconfirmed mark with the key not paused, by its own clock
  * @param firstHeight the newest block that the leader first read after that
  */
-public record ChainEvidence(Instant began, long firstHeight) {
-    public ChainEvidence {
+public record RpcEvidence(Instant began, long firstHeight) {
+    public RpcEvidence {
         Objects.requireNonNull(began, "began");
     }
 

@@ -6,11 +6,11 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.rule.ChainEvidence;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
+import io.raftkms.consensus.rule.RpcEvidence;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  *   <li>the mark is below the end of the height that the chain is deciding.
  * </ul>
  */
-class ChainEvidenceTest {
+class RpcEvidenceTest {
     private static final long FIRST = 4;
     private static final long LAST = 10;
 
@@ -192,7 +192,7 @@ class ChainEvidenceTest {
         Instant time = Instant.ofEpochSecond(block).plusMillis(999);
         Instant began = flaws.contains(Flaw.CLOCK_BEHIND) ? Instant.EPOCH : Instant.ofEpochSecond(reading.began());
         long first = flaws.contains(Flaw.ONE_BLOCK) ? reading.first() - 1 : reading.first();
-        if (!new ChainEvidence(began, first).isCompletedBy(block, time)) {
+        if (!new RpcEvidence(began, first).isCompletedBy(block, time)) {
             return now;
         }
         Optional<Command.Confirm> sent = Optional.of(new Command.Confirm(Setup.KEY, reading.since(), block));
