@@ -78,7 +78,7 @@ final class SignedHeightsFile {
 
     /**
      * Whether the home is a copy, and the ledger would still sign above the key's mark. It does that for some unconfirmed
-     * marks too, such as that of a new chain; before version 4 no command ends that.
+     * marks too, such as that of a new chain.
      */
     private boolean isBelievedFromACopy(KeyState state) {
         LedgerState ledger = member.ledger();
@@ -88,9 +88,7 @@ final class SignedHeightsFile {
                 || ledger.version() < KnownVersions.firstWithUnconfirmedMarks()) {
             return false;
         }
-        return state.doubt()
-                .map(doubt -> ledger.hasConfirmations() && doubt.trust() != Doubt.Trust.NONE)
-                .orElse(true);
+        return state.doubt().map(doubt -> doubt.trust() != Doubt.Trust.NONE).orElse(true);
     }
 
     private static Optional<SignedHeights> read(Path home) {

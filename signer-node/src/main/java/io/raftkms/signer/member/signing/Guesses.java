@@ -18,6 +18,7 @@ import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.Step;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -259,7 +260,7 @@ public final class Guesses {
             Optional<KeyState> state = member.ledger().key(key);
             HeightRoundStep at = vote.at().orElseThrow();
             open.removeIf(own ->
-                    state.isEmpty() || own.guess.at().compareTo(state.get().mark()) <= 0);
+                    state.isEmpty() || own.guess.at().compareTo(state.get().mark()) <= 0 || isOver(own));
             boolean possible = !stopped
                     && allowed.test(key.chainId())
                     && member.ledger().version() >= KnownVersions.firstWithGuesses()
@@ -276,10 +277,18 @@ public final class Guesses {
             Reservation expected = new Reservation(at, vote.signBytes());
             Guess guess = new Guess(at, member.self().toString(), run, numbers.incrementAndGet());
             record.making(key, guess);
-            Own own = new Own(guess, expected, nanoTime.getAsLong());
+            Own own = new Own(guess, expected, nanoTime.getAsLong(), clock.instant());
             own.made = member.submit(new Command.Guess(key, guess, expected.signBytes()))
                     .thenApply(outcome -> prepare(own, outcome));
             open.add(own);
+        }
+
+        /** The ledger took the guess and no longer has it: it was returned, or the mark passed it and was lowered since. */
+        private boolean isOver(Own own) {
+            return own.made.isDone()
+                    && !own.made.isCompletedExceptionally()
+                    && isTaken(own.made.join())
+                    && !isInLedger(own.guess);
         }
 
         /** Takes no lock, since it usually runs on the thread that applies the log. */
@@ -297,6 +306,8 @@ public final class Guesses {
         }
 
         synchronized Optional<CompletableFuture<Optional<ReadyGuess>>> answerTo(Reservation asked) {
+            // The periodic check does not run while the process stands still.
+            at(asked.at()).filter(own -> !own.signed && isOld(own)).ifPresent(own -> own.returned = true);
             // Once the guess is over, the ledger answers. So it does for a paused key, whose guess then stays unused.
             Optional<Own> found = at(asked.at())
                     .filter(own -> !own.returned && DoubleSignRule.differInTimeOnly(own.expected, asked))
@@ -353,6 +364,7 @@ public final class Guesses {
             if (asked.at().compareTo(mark) <= 0) {
                 return member.submit(command);
             }
+            open.removeIf(own -> own.returned && isOver(own));
             for (Own own : List.copyOf(open)) {
                 boolean inTheWay = own.guess.at().compareTo(asked.at()) > 0
                         || (own.guess.at().equals(asked.at()) && !DoubleSignRule.differInTimeOnly(own.expected, asked));
@@ -399,8 +411,7 @@ public final class Guesses {
             List<Command.Return> unused = new ArrayList<>();
             for (Own own : open) {
                 boolean underWay = !own.made.isDone();
-                boolean old = nanoTime.getAsLong() - own.madeNanos >= LIFETIME.toNanos();
-                if (!own.signed && (stopped || old || (!underWay && !maySign(own.guess)))) {
+                if (!own.signed && (stopped || isOld(own) || (!underWay && !maySign(own.guess)))) {
                     own.returned = true;
                 }
                 if (own.returned && (underWay || isInLedger(own.guess))) {
@@ -408,6 +419,12 @@ public final class Guesses {
                 }
             }
             return unused;
+        }
+
+        /** By either clock, since the monotonic one may stand still with a virtual machine. */
+        private boolean isOld(Own own) {
+            return nanoTime.getAsLong() - own.madeNanos >= LIFETIME.toNanos()
+                    || !clock.instant().isBefore(own.madeAt.plus(LIFETIME));
         }
 
         private boolean isInLedger(Guess guess) {
@@ -452,13 +469,15 @@ public final class Guesses {
         private final Guess guess;
         private final Reservation expected;
         private final long madeNanos;
+        private final Instant madeAt;
         private CompletableFuture<Submission> made;
         private boolean signed;
         private volatile boolean returned;
 
-        Own(Guess guess, Reservation expected, long madeNanos) {
+        Own(Guess guess, Reservation expected, long madeNanos, Instant madeAt) {
             this.guess = guess;
             this.madeNanos = madeNanos;
+            this.madeAt = madeAt;
             this.expected = expected;
         }
     }

@@ -22,6 +22,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SignedHeightsFileTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
@@ -131,14 +133,15 @@ class SignedHeightsFileTest {
     }
 
     /** The key may have signed the first blocks since the backup. */
-    @Test
-    void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {3, 4})
+    void aCopyFromBeforeTheFirstSignatureIsNotTrustedAsANewChain(int version) throws Exception {
         Path identity =
                 Files.writeString(Files.createDirectory(home.resolve("data")).resolve("identity.json"), "{}");
         FakeMember member = new FakeMember();
         member.lead(1);
         member.commitAtOnce();
-        member.commit(new Command.FinalizeUpgrade(KnownVersions.firstWithConfirmations()));
+        member.commit(new Command.FinalizeUpgrade(version));
         member.commit(new Command.Enrol(KEY, new Enrolment.NewChain(1)));
         new SignedHeightsFile(member, home).check();
         assertThat(member.ledger().key(KEY).orElseThrow().doubt().orElseThrow().trust())

@@ -288,6 +288,27 @@ class GuessesTest {
         assertThat(member.answer(request(NIL)).join()).isInstanceOf(SignatureResult.Refused.class);
     }
 
+    /** The process stood still, so no check has given the guess up. */
+    @Test
+    void anOldGuessIsSignedOnlyThroughTheLog() {
+        signPrevote();
+        member.pass(Guesses.LIFETIME);
+
+        assertThat(member.answer(request(precommit(5, ByteString.EMPTY)))).isNotDone();
+    }
+
+    @Test
+    void aGuessThatWasReturnedIsNotReturnedAgain() {
+        signPrevote();
+        member.pass(Guesses.LIFETIME);
+        member.guesses.unused().forEach(member.cluster::commit);
+        member.cluster.commitAtOnce();
+
+        assertThat(member.answer(request(NIL)).join()).isInstanceOf(SignatureResult.Signed.class);
+
+        assertThat(member.cluster.submitted).noneMatch(one -> one.command() instanceof Command.Return);
+    }
+
     /** The entry that would make the signed vote the mark is never committed. */
     @Test
     void aSignedGuessIsNeverGivenUp() {
@@ -317,7 +338,7 @@ class GuessesTest {
     @RepeatedTest(200)
     void aGuessIsSignedOrGivenUpButNeverBoth() {
         signPrevote();
-        member.pass(Guesses.LIFETIME);
+        member.guesses.stop();
         CyclicBarrier start = new CyclicBarrier(2);
 
         CompletableFuture<List<Command.Return>> unused = CompletableFuture.supplyAsync(() -> {
