@@ -2,6 +2,7 @@ package io.raftkms.consensus.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
@@ -10,7 +11,6 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
-import io.raftkms.consensus.rule.RpcEvidence;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.time.Instant;
 import java.util.ArrayDeque;

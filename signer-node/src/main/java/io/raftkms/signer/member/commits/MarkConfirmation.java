@@ -1,12 +1,12 @@
 package io.raftkms.signer.member.commits;
 
+import io.raftkms.consensus.chain.RpcEvidence;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.Jump;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.RecentReservations;
-import io.raftkms.consensus.rule.RpcEvidence;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.rpc.ChainRpc;

@@ -1,4 +1,4 @@
-package io.raftkms.consensus.rule;
+package io.raftkms.consensus.chain;
 
 import java.time.Instant;
 import java.util.Objects;
