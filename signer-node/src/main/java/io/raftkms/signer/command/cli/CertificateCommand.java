@@ -273,7 +273,7 @@ public final class CertificateCommand extends CommandGroup {
                 "2:wrong options or arguments",
                 "10:the configuration has errors; installed, but not reloaded",
                 "11:a file cannot be read or written",
-                "13:the certificate does not fit: nothing has changed",
+                "13:the certificate does not fit, or the running member refused to load it",
                 "20:this home has no identity"
             })
     static final class CertificateInstallCommand extends BaseCommand {
@@ -344,6 +344,9 @@ public final class CertificateCommand extends CommandGroup {
                 if (failed.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
                     return new Result(false, List.of());
                 }
+                say(
+                        "The certificate is installed, but the running member refused to load it, and keeps the old one until"
+                                + " its next start:");
                 throw failed;
             }
         }

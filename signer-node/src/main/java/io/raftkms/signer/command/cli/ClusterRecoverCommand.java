@@ -293,8 +293,10 @@ final class ClusterRecoverCommand extends NewClusterCommand {
             return floors.waiting(
                     chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));
         }
+        // A watch of new blocks fails on a halted chain.
         floors.keys().stream()
-                .filter(key -> !key.sealed() && key.key().chainId().equals(chainId))
+                .filter(key ->
+                        !watch.watches() && !key.sealed() && key.key().chainId().equals(chainId))
                 .forEach(key -> chain.warnIfHaltedBelow(
                         key.floor(),
                         Optional.of(address(key.key())),

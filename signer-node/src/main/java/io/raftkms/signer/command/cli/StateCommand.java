@@ -409,7 +409,7 @@ public final class StateCommand extends CommandGroup {
                 }
             }
             RecoverReport report = new RecoverReport(keys);
-            result.print(report, out -> print(report, out));
+            result.print(report, out -> print(report, configuration, out));
             List<RecoverReport.Key> leftOut =
                     keys.stream().filter(key -> key.leftOut() != null).toList();
             leftOut.forEach(key -> err().println(MessageCode.CONFIGURATION_NO_KEY.code() + " key "
@@ -448,7 +448,7 @@ public final class StateCommand extends CommandGroup {
             }
         }
 
-        private static void print(RecoverReport report, PrintWriter out) {
+        private static void print(RecoverReport report, Configuration configuration, PrintWriter out) {
             for (RecoverReport.Key key : report.keys()) {
                 out.println("chain " + key.chainId() + ", key " + ConsensusPublicKey.brief(key.publicKey()) + ": "
                         + (key.leftOut() != null
@@ -457,7 +457,13 @@ public final class StateCommand extends CommandGroup {
                                         + Text.mark(key.mark()) + " is signed"));
             }
             out.println(RecoveryRecord.WARNING);
-            out.println("When every old member is destroyed or fenced for good: raftkms resume -c FILE --chain-id ID");
+            out.println("When every old member is destroyed or fenced for good:");
+            report.keys().stream()
+                    .filter(key -> "paused".equals(key.state()))
+                    .map(RecoverReport.Key::chainId)
+                    .distinct()
+                    .forEach(chain -> out.println("  raftkms resume -c " + Text.shellWord(configuration.file())
+                            + " --chain-id " + Text.shellWord(chain)));
         }
     }
 

@@ -131,7 +131,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                 low.add(Failure.of(
                         MessageCode.RECOVERY_MARGIN_SMALL,
                         why + "; with this margin, the key would sign from height " + (key.floorHeight() + 1) + " on",
-                        "--margin " + (height - key.highest().height()) + " or more costs only time. "
+                        "--margin " + (height - key.highest().height()) + " or more reaches that height. "
                                 + MessageCode.RECOVERY_MARGIN_SMALL.toDo()));
             }
         }

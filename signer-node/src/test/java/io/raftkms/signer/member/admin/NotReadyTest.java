@@ -117,8 +117,9 @@ class NotReadyTest {
     void keyNotEnrolled() {
         member.lead(1);
 
-        assertLine("NOT READY: key of chain chain-1 is not enrolled: " + FirstMarks.IMPORT + " -c FILE"
-                + " --chain-id chain-1");
+        assertLine(
+                "NOT READY: key of chain chain-1 is not enrolled: add the stopped signer's state file to this command, or use state init for a new key: raftkms state import -c FILE"
+                        + " --chain-id chain-1");
     }
 
     /** To enrol it on a chain that does not exist would help nobody. */
