@@ -62,6 +62,7 @@ final class ReleaseVariants {
                         "a vote is signed from a guess that was returned; nothing looks whether the guess is still open",
                         List.of(
                                 new Edit(GUESSES, "!own.returned && ", ""),
+                                new Edit(GUESSES, "&& !isInLedger(own.guess);", "&& false;"),
                                 new Edit(GUESSES, "applied.answer().equals(new Answer.Returned(true))", "false"),
                                 new Edit(GUESSES, "!own.made.isDone() || isOpen(asked.at())", "true"),
                                 new Edit(GUESSES, "state.guesses().contains(guess)", "state != null")),
@@ -94,7 +95,7 @@ final class ReleaseVariants {
     /** Without a commit, as when the leader is cut off, decides by its own state. */
     private static Edit fromMemory() {
         return new Edit(
-                LEADER, "return unanswered(unknown.reason());", """
+                LEADER, "return notCommitted(unknown.reason());", """
                 LedgerState own = member.ledger();
                 return release.resultOf(request, %s, remaining);""".formatted(DECIDED.replace("ledger.", "own.")));
     }

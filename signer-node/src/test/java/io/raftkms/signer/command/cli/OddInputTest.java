@@ -89,6 +89,7 @@ class OddInputTest {
             "softsign show CLUSTER/key",
             "softsign split --threshold 2 --shares 3 CLUSTER/key NEW",
             "start -c NEW",
+            "state confirm --chain-id chain-1 --rpc http://127.0.0.1:1 -c HOME/raftkms.toml",
             "state export --chain-id chain-1 --out NEW -c HOME/raftkms.toml",
             "state import --chain-id chain-1 HOME/data/identity.json -c HOME/raftkms.toml",
             "state init --chain-id chain-1 --new-chain -c HOME/raftkms.toml",
