@@ -184,6 +184,10 @@ final class SdkNode {
         return answer.path("result");
     }
 
+    boolean hasLogged(String text) throws IOException {
+        return Files.readString(log).contains(text);
+    }
+
     void dump(PrintStream out) {
         if (process != null) {
             out.println("---- node " + name + (process.isAlive() ? " (running)" : " (stopped)") + ", end of " + log);

@@ -116,7 +116,8 @@ final class Stages {
         Waiting.until("more than a third of the power", chain::power, power -> power > 2 * SdkChain.OUR_POWER);
         long halt = chain.height() + SAMPLE;
         signers.run("pause", "--chain-id", chain.id(), "--at-height", String.valueOf(halt));
-        chain.awaitHeight(halt - 1);
+        // The status says "paused" from the last vote below that height on, even before the node has asked.
+        Waiting.until("the node's refused prevote", () -> node.hasLogged("asked " + halt + "/0/prevote"));
         Line paused = awaitState(PAUSED);
         assertThat(chain.height()).as("the height of the halted chain").isEqualTo(halt - 1);
         signers.follow(paused);
