@@ -407,6 +407,12 @@ public enum MessageCode {
             "This member is not the leader",
             "Only on the leader's own host can a mark be lowered or a key be unsealed. While the leader runs an older version, every command has to run there.",
             "Run the command shown on the member shown."),
+    MEMBER_TOO_OLD(
+            1503,
+            ExitCode.WRONG_PLACE,
+            "Member runs an older release",
+            "The running member, or the leader, does not have this command yet. Nothing was changed.",
+            "Upgrade and restart every member, then run the command again."),
     NO_LEADER(
             3201,
             ExitCode.NO_LEADER,

@@ -26,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 /** A command's side of a member's admin socket. */
 public final class AdminClient implements AutoCloseable {
     private static final int OK = 200;
+    private static final int NOT_FOUND = 404;
     /** Longer than the slowest command: a leadership transfer may take five seconds. */
     private static final Duration ANSWER = Duration.ofSeconds(15);
 
@@ -73,6 +74,9 @@ public final class AdminClient implements AutoCloseable {
         }
         if (reply.status() == AdminRoutes.CONFLICT || reply.status() == AdminRoutes.BAD_BODY) {
             throw read(path, reply, FailureReport.class).toException();
+        }
+        if (reply.status() == NOT_FOUND) {
+            throw new CommandException(MessageCode.MEMBER_TOO_OLD, "the member does not know " + path);
         }
         throw new CommandException(
                 MessageCode.UNEXPECTED,

@@ -66,6 +66,18 @@ class AdminClientTest {
     }
 
     @Test
+    void routeThatTheMemberLacksNamesTheUpgrade() {
+        CompletableFuture<Void> served = CompletableFuture.runAsync(
+                () -> answer("HTTP/1.1 404 Not Found\r\nContent-Length: 6\r\n\r\n<html>", () -> {}));
+
+        try (AdminClient client = new AdminClient(socket)) {
+            assertThatThrownBy(() -> client.get("/v1/state/confirm", ClusterReport.class))
+                    .satisfies(failed -> assertCode(failed, MessageCode.MEMBER_TOO_OLD));
+        }
+        assertThat(served).succeedsWithin(PATIENCE);
+    }
+
+    @Test
     void answerThatBeginsAndNeverEndsIsGivenUpWithItsConnection() throws Exception {
         CompletableFuture<Void> asked = new CompletableFuture<>();
         CompletableFuture<Void> dropped = CompletableFuture.runAsync(
