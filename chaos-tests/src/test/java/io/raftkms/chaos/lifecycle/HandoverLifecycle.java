@@ -163,7 +163,7 @@ class HandoverLifecycle {
         assertThat(lowered.output())
                 .contains(
                         "Type the chain's id to continue: ",
-                        "Type \"forget\" if the chain restarted below these heights: ",
+                        "Type \"forget\" if the chain has no signature of the key above the new mark: ",
                         "Reason, for the log: ",
                         "the high-water mark on chain " + CHAIN + " is height 7; above it 0 reservations still apply");
         Member leader = cluster.awaitLeader();

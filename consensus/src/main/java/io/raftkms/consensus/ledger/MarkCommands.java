@@ -159,8 +159,9 @@ final class MarkCommands {
                     + " and can no longer sign below that, because another signer had it");
         }
         if (!command.forgetRecent() && command.to().compareTo(key.lowestMark()) < 0) {
-            return Optional.of("below " + key.lowestMark() + " it is no longer known what was signed, so different"
-                    + " bytes could be signed there");
+            return Optional.of(
+                    "below " + key.lowestMark().asMark() + " it is no longer known what was signed, so different"
+                            + " bytes could be signed there; --forget-recent allows that");
         }
         return Optional.empty();
     }

@@ -125,19 +125,38 @@ final class ChainReading {
     }
 
     /**
-     * Warns before a mark closes the height at which the chain is halted, and asks if there is a terminal.
+     * Warns before a mark closes the height at which the chain is halted, or one at which it would halt without this key.
+     * Asks if there is a terminal.
      *
      * @param address of the key, if it is known
      * @param instead what to do if the chain waits for this validator
      */
     void warnIfHaltedBelow(HeightRoundStep mark, Optional<String> address, String instead) {
-        haltedUpTo(mark.height()).filter(halted -> halted.isClosedBy(mark)).ifPresent(halted -> {
-            say.accept("warning: " + halted.warning(address) + ". " + instead);
-            if (System.console() != null) {
-                new Question(MessageCode.HALT_NOT_CONFIRMED, null)
-                        .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
-            }
-        });
+        read(rpc -> {
+                    if (rpc.current().height() + 1 >= mark.nextHeight()) {
+                        return Optional.<String>empty();
+                    }
+                    Optional<HaltedChain> halted = HaltedChain.find(rpc, clock);
+                    return halted.isPresent()
+                            ? Optional.of(halted.get().warning(address) + ". " + instead)
+                            : wouldHalt(rpc, mark, address);
+                })
+                .ifPresent(warning -> {
+                    say.accept("warning: " + warning);
+                    if (System.console() != null) {
+                        new Question(MessageCode.HALT_NOT_CONFIRMED, null)
+                                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
+                    }
+                });
+    }
+
+    private static Optional<String> wouldHalt(ChainRpc rpc, HeightRoundStep mark, Optional<String> address)
+            throws IOException, InterruptedException {
+        if (address.isEmpty() || rpc.validators().share(List.of(address.get())) < 1.0 / 3) {
+            return Optional.empty();
+        }
+        return Optional.of("this validator has a third of the voting power or more, so chain " + rpc.chainId()
+                + " cannot reach " + mark.asMark() + " without its votes. With this mark the chain halts.");
     }
 
     /** The chain, if it is halted at or below this height. Takes a block time or a few seconds only if it may be. */

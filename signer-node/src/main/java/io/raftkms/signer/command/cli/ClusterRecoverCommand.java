@@ -287,8 +287,10 @@ final class ClusterRecoverCommand extends NewClusterCommand {
             HaltedChain halted = chain.haltedUpTo(Long.MAX_VALUE)
                     .orElseThrow(() -> new CommandException(
                             MessageCode.CHAIN_NOT_WAITING,
-                            "--rpc does not show that chain " + chainId + " is halted",
-                            "Leave out --chain-waits, or give the address of another node."));
+                            "--rpc does not show that chain " + chainId + " is halted, or its votes cannot be read",
+                            "If the chain makes blocks, leave out --chain-waits. If it is halted, give the address of"
+                                    + " another node: the validator's own node does not report its votes while it waits"
+                                    + " for its signer."));
             say("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
             return floors.waiting(
                     chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));

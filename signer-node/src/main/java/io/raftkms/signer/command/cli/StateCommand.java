@@ -297,7 +297,9 @@ public final class StateCommand extends CommandGroup {
             if (forgetRecent) {
                 console.printf("What was signed there is forgotten: different bytes may be signed instead.%n");
                 question.require(
-                        "forget", "Type \"forget\" if the chain restarted below these heights: ", "\"forget\"");
+                        "forget",
+                        "Type \"forget\" if the chain has no signature of the key above the new mark: ",
+                        "\"forget\"");
             }
             String reason = console.readLine("Reason, for the log: ");
             if (reason == null || reason.isBlank()) {

@@ -112,6 +112,14 @@ class HaltedChainCommandsTest {
     }
 
     @Test
+    void aMarkAboveAChainThatNeedsThisValidatorIsWarnedOf() {
+        run(0, "state init --height 20");
+        node.makes(1);
+
+        assertThat(run(0, "state raise --height 9000 --rpc " + node.uri())).contains("With this mark the chain halts");
+    }
+
+    @Test
     void anImportTakesTheSameOption() throws IOException {
         Path file = Files.writeString(directory.resolve("state.json"), "{\"height\":\"499\",\"round\":0,\"step\":3}");
 
