@@ -10,6 +10,7 @@ import io.raftkms.chaos.cluster.TestCluster.Place;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -47,21 +48,25 @@ class CopiedKeyLifecycle {
         assertRefused("--new-chain");
         String advice = assertRefused("--height", "300");
         Matcher safe =
-                Pattern.compile("raftkms (state init .* --height [0-9]+) ").matcher(advice);
+                Pattern.compile("raftkms (state init .* --height [0-9]+)").matcher(advice);
         assertThat(safe.find()).as(advice).isTrue();
         cluster.onLeader(safe.group(1).split(" "));
-        validator.sign(511, 3);
+        validator.sign(501, 3);
 
-        chain.signsUntil(600);
-        chain.isAt(601);
-        Awaitility.await("the pause, and a mark above every signature of the copy")
+        // The copy keeps signing. Its older signatures may only raise the mark.
+        AtomicLong last = new AtomicLong(600);
+        Awaitility.await("the pause").atMost(LIMIT).until(() -> {
+            chain.signsUntil(last.incrementAndGet());
+            chain.isAt(last.get() + 1);
+            return member.command("state", "show").contains("paused");
+        });
+        Awaitility.await("a mark above every signature of the copy")
                 .atMost(LIMIT)
-                .until(() -> member.ledger().highest().orElseThrow().height() == 600
-                        && member.command("state", "show").contains("paused"));
+                .until(() -> member.ledger().highest().orElseThrow().height() == last.get());
 
         cluster.onLeader("resume", "--chain-id", validator.chainId());
         assertThat(validator.bench(590, 1).exitCode()).as("height 590").isEqualTo(REFUSED);
-        validator.sign(602, 3);
+        validator.sign(Math.toIntExact(last.get() + 2), 3);
     }
 
     /** What is tested is the same with any number of members. */

@@ -109,9 +109,10 @@ class GrowthLifecycle {
     @Test
     void keyThatWasTakenBackIsNotHandedOverAgain() throws Exception {
         Member old = SingleMember.start(validator, "one");
-        validator.sign(1, 1);
+        // Three blocks confirm the mark.
+        validator.sign(1, 3);
         JsonNode report = JSON.readTree(grow(old, "--yes", "--json"));
-        assertThat(validator.bench(2, 1).exitCode()).as("sealed").isEqualTo(REFUSED);
+        assertThat(validator.bench(4, 1).exitCode()).as("sealed").isEqualTo(REFUSED);
         Path state = grown.resolve(report.path("keys").get(0).path("file").asText());
         old.command(
                 "state",
@@ -121,7 +122,7 @@ class GrowthLifecycle {
                 "--never-used-elsewhere",
                 "--old-signer-stopped",
                 state.toString());
-        validator.sign(2, 4);
+        validator.sign(4, 4);
 
         assertRefused(old, "RK-2711 … was unsealed after it was handed over at", grown, "--yes");
     }

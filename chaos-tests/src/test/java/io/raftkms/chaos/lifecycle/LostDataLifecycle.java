@@ -39,9 +39,11 @@ class LostDataLifecycle {
 
         TestCluster one = validator.emptyCluster();
         Member fresh = SingleMember.made(validator, one, "two");
-        Files.copy(signed, fresh.configuration().resolveSibling("signed.json"));
+        Path kept = Files.copy(signed, fresh.configuration().resolveSibling("signed.json"));
         fresh.start();
         one.awaitLeader();
+        // Until then the home counts as a copy, and a mark that is set meanwhile as one from that copy.
+        Awaitility.await("the record names the new home").atMost(LIMIT).until(() -> Files.mismatch(signed, kept) >= 0);
         Path old = Files.writeString(
                 validator.directory().resolve("old.json"), "{\"height\":\"1\",\"round\":0,\"step\":3}");
         assertRefused(fresh, "import", "--old-signer-stopped", old.toString());

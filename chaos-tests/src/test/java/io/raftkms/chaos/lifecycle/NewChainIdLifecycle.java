@@ -9,6 +9,7 @@ import io.raftkms.chaos.cluster.TestCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,18 +39,17 @@ class NewChainIdLifecycle {
         leader.process().kill9();
 
         bench(1);
-        String status = cluster.members().stream()
-                .filter(Member::isAlive)
-                .findFirst()
-                .orElseThrow()
-                .command("cluster", "status");
+        // A member that is unreachable may still have the old chain.
+        cluster.stand();
+        String status = Awaitility.await("the old key is named")
+                .atMost(LIMIT)
+                .until(() -> cluster.awaitLeader().command("cluster", "status"), text -> text.contains("UNUSED"));
         assertThat(status)
                 .startsWith("READY")
                 .contains("UNUSED: key ", " is enrolled on chain newid-1", ", and no member that answers has it");
         Path bundle = VALIDATOR.directory().resolve("old.json");
         assertThat(retire(status, cluster, bundle)).contains("is sealed: it can no longer sign here");
         assertThat(cluster.awaitLeader().command("cluster", "status")).doesNotContain("UNUSED");
-        cluster.stand();
         bench(4);
     }
 
@@ -57,9 +57,9 @@ class NewChainIdLifecycle {
     private static String retire(String status, TestCluster cluster, Path out) {
         String command = status.lines()
                 .filter(line -> line.contains("raftkms state export"))
+                .map(line -> line.substring(line.indexOf("raftkms state export")))
                 .findFirst()
-                .orElseThrow()
-                .strip();
+                .orElseThrow();
         String[] words = command.replace("raftkms ", "")
                 .replaceFirst("-c \\S+ ", "")
                 .replaceFirst("--out \\S+", "--out " + out + " --yes")

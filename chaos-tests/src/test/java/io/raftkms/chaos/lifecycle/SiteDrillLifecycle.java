@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -68,9 +69,12 @@ class SiteDrillLifecycle {
             silent.awaitSaid("site fra goes silent for 60 s", LIMIT);
             command.kill9();
 
-            assertThat(watching.command("cluster", "status"))
-                    .contains("WARNING: drill: site fra (a) is silent for another")
-                    .containsPattern("(?m)^a +no answer");
+            // The silence begins a moment after its announcement.
+            Awaitility.await("the silence")
+                    .atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(watching.command("cluster", "status"))
+                            .contains("WARNING: drill: site fra (a) is silent for another")
+                            .containsPattern("(?m)^a +no answer"));
             assertThat(silent.status().cause()).contains("silent for a drill of site fra");
             assertNeitherAnswersNorCloses(silent, "raft_port");
             assertNeitherAnswersNorCloses(silent, "peer_port");
