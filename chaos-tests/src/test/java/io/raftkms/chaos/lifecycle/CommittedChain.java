@@ -30,7 +30,9 @@ final class CommittedChain implements AutoCloseable {
     private static final String PREFIX = "302e020100300506032b657004220420";
 
     private static final Block BLOCK = new Block("ab".repeat(32), 1, "cd".repeat(32));
-    private static final long SECONDS = 1_700_000_000;
+    /** The time of block 0, so that block 500 is from now: only a recent vote shows that another signer runs. */
+    private static final long SECONDS = Instant.now().getEpochSecond() - 500;
+
     private static final int PRECOMMIT = 2;
 
     private final ObjectMapper json = new ObjectMapper();

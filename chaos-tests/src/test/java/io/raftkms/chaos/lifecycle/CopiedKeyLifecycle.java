@@ -66,6 +66,12 @@ class CopiedKeyLifecycle {
 
         cluster.onLeader("resume", "--chain-id", validator.chainId());
         assertThat(validator.bench(590, 1).exitCode()).as("height 590").isEqualTo(REFUSED);
+        Awaitility.await("new blocks without the copy confirm the mark")
+                .atMost(LIMIT)
+                .until(() -> {
+                    chain.isAt(last.incrementAndGet() + 1);
+                    return !member.command("state", "show").contains("not confirmed");
+                });
         validator.sign(Math.toIntExact(last.get() + 2), 3);
     }
 
