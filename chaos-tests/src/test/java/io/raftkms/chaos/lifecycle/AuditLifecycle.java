@@ -111,7 +111,7 @@ class AuditLifecycle {
         }
         Awaitility.await("the alarm").atMost(LIMIT).until(() -> logs(cluster).contains("conflicting request:"));
         assertThat(logs(cluster))
-                .contains("WARN  AuditAlarms conflicting request: chain audit, validator " + validator.address()
+                .contains("WARN  AuditLog conflicting request: chain audit, validator " + validator.address()
                         + ": at h/r/s 4/0/prevote, block " + "B2".repeat(32) + " was requested but block "
                         + "A1".repeat(32)
                         + " is reserved;");
