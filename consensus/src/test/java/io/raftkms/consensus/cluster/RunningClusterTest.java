@@ -150,7 +150,8 @@ class RunningClusterTest {
         List<Leadership> seen = new CopyOnWriteArrayList<>();
         follower.onLeadership(seen::add);
 
-        // The named member has only the time of one election. Try again if it misses that on a busy machine.
+        // The named member has only the time of one election. Try again if it misses that on a busy machine, or
+        // loses leadership there before it is ready.
         TestCluster.patiently()
                 .ignoreExceptionsInstanceOf(CompletionException.class)
                 .until(() -> {
@@ -160,10 +161,9 @@ class RunningClusterTest {
                                 .join();
                         assertThat(after).isEqualTo(follower.self());
                     }
-                    return true;
+                    return follower.leadership().ready();
                 });
 
-        TestCluster.patiently().until(() -> follower.leadership().ready());
         TestCluster.patiently().untilAsserted(() -> assertThat(seen).last().isEqualTo(follower.leadership()));
         assertThat(seen).isSortedAccordingTo((one, other) -> Long.compare(one.term(), other.term()));
     }
