@@ -17,7 +17,7 @@ final class ReleaseVariants {
     private static final String GUESSES = SIGNATURES + "Guesses.java";
     private static final String SUBMISSION =
             "consensus/src/main/java/io/raftkms/consensus/cluster/InProcessSubmission.java";
-    private static final String SUBMIT = "guesses.reserve(command)";
+    private static final String SUBMIT = "appendToLog(command)";
     private static final String DECIDED = "io.raftkms.consensus.rule.DoubleSignRule.decide("
             + "ledger.version(), ledger.key(request.key()), request.reservation())";
 
@@ -161,7 +161,7 @@ final class ReleaseVariants {
                         "step == Step.PRECOMMIT && !vote.blockId().isNil() && !asked.skipExtensionSigning()",
                         "step == Step.PRECOMMIT && !asked.skipExtensionSigning()"),
                 new Edit(
-                        LEADER,
+                        SIGNATURES + "Release.java",
                         "if (extension.isPresent() && !isPrecommitForBlock(message.get())) {",
                         "if (extension.isPresent() && request.extensionBytes().isEmpty()) {"));
     }

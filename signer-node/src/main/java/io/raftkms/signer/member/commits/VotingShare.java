@@ -4,6 +4,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.rpc.ChainRpc;
+import io.raftkms.signer.member.signing.VotingPower;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Whether a validator has a third of its chain's voting power. Then no round can end without its vote, so it must not
  * guess: if a leader died with a wrong guess, the chain would stand.
  */
-public final class VotingShare {
+public final class VotingShare implements VotingPower {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(VotingShare.class);
 
@@ -65,6 +66,7 @@ public final class VotingShare {
     }
 
     /** False while it is not known, on a chain with {@code rpc}. */
+    @Override
     public boolean allowsGuesses(String chainId) {
         Share share = shares.get(chainId);
         return share == null

@@ -44,7 +44,8 @@ final class GuessFile implements GuessRecord, AutoCloseable {
     }
 
     /** See {@link SignedGuesses#provesUnused}. */
-    boolean provesUnused(KeyId key, Guess guess) {
+    @Override
+    public boolean provesUnused(KeyId key, Guess guess) {
         return file.provesUnused(key, guess);
     }
 

@@ -11,6 +11,7 @@ import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.signing.ChainOptions;
 import io.raftkms.signer.member.threshold.ThresholdKeys;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * either the old set or the new one, never a mixture. A signature that has begun ends with the key that it began with,
  * since an old set is wiped only when no caller can still wait for it.
  */
-final class MemberKeys implements ThresholdKeys.OwnKeys, AutoCloseable {
+final class MemberKeys implements ThresholdKeys.OwnKeys, ChainOptions, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberKeys.class);
     private static final Duration SELF_TEST = Duration.ofSeconds(2);
     /** Longer than any request can wait. */
@@ -175,7 +176,8 @@ final class MemberKeys implements ThresholdKeys.OwnKeys, AutoCloseable {
     }
 
     /** Whether votes on a chain may be reserved before they are asked for. Nobody gives a share for a guess. */
-    boolean guessesVotes(String chainId) {
+    @Override
+    public boolean guessesVotes(String chainId) {
         return chains().stream()
                         .anyMatch(chain -> chain.guessVotes() && chain.id().equals(chainId))
                 && current.ring().keysOf(chainId).stream()

@@ -14,6 +14,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.origin.HomeOrigin.SignedHeights;
+import io.raftkms.signer.member.signing.SignedHeightsRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * that did not. The member cannot know how old the copy is, so it believes its marks only once the chain has confirmed
  * them. A snapshot of a disk keeps inodes and times, and goes unnoticed.
  */
-final class SignedHeightsFile {
+final class SignedHeightsFile implements SignedHeightsRecord {
     private static final Logger LOG = LoggerFactory.getLogger(SignedHeightsFile.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
@@ -103,7 +104,8 @@ final class SignedHeightsFile {
      * Whether {@code data/} may be an older copy, and the ledger does not know yet. Until it does, the key signs nothing, and
      * its mark must not be handed to anybody.
      */
-    boolean isAheadOfLedger(KeyId key) {
+    @Override
+    public boolean isAheadOfLedger(KeyId key) {
         Optional<KeyState> state = member.ledger().key(key);
         return beyond(state).isPresent()
                 || state.filter(this::isBelievedFromACopy).isPresent();

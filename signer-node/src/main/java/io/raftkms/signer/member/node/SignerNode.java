@@ -78,12 +78,14 @@ import io.raftkms.signer.member.signing.DecisionLog;
 import io.raftkms.signer.member.signing.Guesses;
 import io.raftkms.signer.member.signing.LeaderSigning;
 import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
 import io.raftkms.signer.member.signing.Rehearsal;
 import io.raftkms.signer.member.signing.RelayedRequests;
+import io.raftkms.signer.member.signing.Release;
 import io.raftkms.signer.member.signing.RequestOrigins;
+import io.raftkms.signer.member.signing.SignedHeightsRecord;
+import io.raftkms.signer.member.signing.SigningConditions;
 import io.raftkms.signer.member.signing.ValidatorLinks;
 import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
 import io.raftkms.signer.member.threshold.AppliedIndex;
@@ -108,7 +110,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -284,33 +285,25 @@ public final class SignerNode implements AutoCloseable {
             one.start(checks);
             open.push(one::check);
         });
-        Predicate<KeyId> outdated =
-                key -> record.filter(one -> one.isAheadOfLedger(key)).isPresent();
+        SignedHeightsRecord signedHeights = record.isPresent() ? record.get() : SignedHeightsRecord.NONE;
         RequestOrigins origins = new RequestOrigins(System::nanoTime);
         SuspectRequests suspects = new SuspectRequests(System::nanoTime);
         long run = random.nextLong();
         GuessFile signedGuesses = opened(new GuessFile(data));
         VotingShare share = new VotingShare(keys::chains, keys::ids, System::nanoTime);
-        Release release = new Release(key -> outdated.test(key) ? Optional.empty() : keys.find(key), reason -> {
-            metrics.refused(reason);
-            suspects.refused(reason);
-        });
-        Guesses guesses = new Guesses(
-                member,
-                chain -> keys.guessesVotes(chain) && share.allowsGuesses(chain),
-                run,
-                metrics::guessed,
-                signedGuesses,
-                release::signAhead,
-                clock,
-                System::nanoTime);
-        member.beforeHandover(guesses::beforeHandover);
         ExecutorService chainReaders = Executors.newCachedThreadPool(DaemonThreads.named("mark-confirmation"));
         open.push(chainReaders::shutdownNow);
         MarkConfirmations confirmations =
                 new MarkConfirmations(member, keys::chains, chainReaders, clock, System::nanoTime);
-        GuessReturns returns = new GuessReturns(
-                member, guesses::unused, (key, guess) -> signedGuesses.provesUnused(key, guess) && !outdated.test(key));
+        SigningConditions conditions = new SigningConditions(keys, share, signedHeights, confirmations::counts);
+        Release release = new Release(keys::find, signedHeights, reason -> {
+            metrics.refused(reason);
+            suspects.refused(reason);
+        });
+        Guesses guesses = new Guesses(
+                member, conditions, run, metrics::guessed, signedGuesses, release::signAhead, clock, System::nanoTime);
+        member.beforeHandover(guesses::beforeHandover);
+        GuessReturns returns = new GuessReturns(member, guesses::unused, guesses::mayReturnOfEarlierRun);
         peers.serve(returns);
         PeriodicCheck.start(checks, GuessReturns.CHECK_INTERVAL, "the return of guesses", returns::check);
         open.push(() -> {
@@ -324,8 +317,7 @@ public final class SignerNode implements AutoCloseable {
                 audit.isPresent() ? audit.get() : DecisionListener.NONE,
                 metrics,
                 origins,
-                keys::allowsRawBytes,
-                confirmations::counts,
+                conditions,
                 guesses,
                 ticks);
         ShownKeys shown = new ShownKeys(member, () -> keys.current().offer());
@@ -527,7 +519,7 @@ public final class SignerNode implements AutoCloseable {
                                                 new KeyUnusableException("this member has no such key", null))),
                                 bundle -> signed(bundle, configuration.tls(), random),
                                 guesses::beforeHandover,
-                                outdated,
+                                signedHeights::isAheadOfLedger,
                                 clock),
                         new GuessCommands(member, commands, run, signedGuesses::provesUnsigned),
                         new GroupCommands(member, view, shares.status()::whyNeeded),

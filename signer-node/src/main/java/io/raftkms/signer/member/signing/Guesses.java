@@ -29,7 +29,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
  * The leader's guesses: it reserves the vote that the validator node will probably ask for next, so that the reservation
@@ -66,7 +65,7 @@ public final class Guesses {
     static final Duration LIFETIME = Duration.ofSeconds(3);
 
     private final ClusterMember member;
-    private final Predicate<String> allowed;
+    private final SigningConditions conditions;
     private final long run;
     private final GuessListener listener;
     private final GuessRecord record;
@@ -95,6 +94,11 @@ public final class Guesses {
             public CompletableFuture<Void> signing(KeyId key, Guess guess) {
                 return CompletableFuture.completedFuture(null);
             }
+
+            @Override
+            public boolean provesUnused(KeyId key, Guess guess) {
+                return false;
+            }
         };
 
         /** The run is about to make a guess. Returns at once. */
@@ -102,6 +106,9 @@ public final class Guesses {
 
         /** Completes when the record is durable; only then may the signature leave. */
         CompletableFuture<Void> signing(KeyId key, Guess guess);
+
+        /** Whether the record of an earlier run names this guess as made, and not as signed. */
+        boolean provesUnused(KeyId key, Guess guess);
     }
 
     /**
@@ -122,7 +129,7 @@ public final class Guesses {
     }
 
     /**
-     * @param allowed whether votes on a chain may be guessed
+     * @param conditions say whether votes may be guessed
      * @param run drawn at random by this start
      * @param record proves after a crash what this run has not signed
      * @param signAhead receives the bytes of each guess once it is committed, if it may be signed
@@ -131,7 +138,7 @@ public final class Guesses {
      */
     public Guesses(
             ClusterMember member,
-            Predicate<String> allowed,
+            SigningConditions conditions,
             long run,
             GuessListener listener,
             GuessRecord record,
@@ -139,7 +146,7 @@ public final class Guesses {
             Clock clock,
             LongSupplier nanoTime) {
         this.member = member;
-        this.allowed = allowed;
+        this.conditions = conditions;
         this.run = run;
         this.listener = listener;
         this.record = record;
@@ -155,7 +162,7 @@ public final class Guesses {
      */
     public void expectPrevote(KeyId key, long height, int round, BlockId block) {
         Optional<KeyState> state = member.ledger().key(key);
-        if (allowed.test(key.chainId()) && state.isPresent() && block.isComplete()) {
+        if (conditions.mayGuess(key) && state.isPresent() && block.isComplete()) {
             HeightRoundStep mark = state.get().mark();
             boolean sameRound = height == mark.height() && round == mark.round();
             boolean nextRound =
@@ -172,8 +179,7 @@ public final class Guesses {
      * the time of the node's prevote, since a time before the block's would spoil the clock of the chain.
      */
     CompletableFuture<Submission> reserve(Command.Reserve command) {
-        boolean guesses = allowed.test(command.key().chainId());
-        return guesses || keys.containsKey(command.key()) ? of(command.key()).reserve(command) : member.submit(command);
+        return of(command.key()).reserve(command);
     }
 
     /**
@@ -242,6 +248,14 @@ public final class Guesses {
         return keys.values().stream().flatMap(key -> key.unused().stream()).toList();
     }
 
+    /**
+     * Whether a guess of an earlier run of this member may be returned, which allows other bytes at its position. The record
+     * in an older copy of the data directory is no proof: the vote may have been signed after the copy was made.
+     */
+    public boolean mayReturnOfEarlierRun(KeyId key, Guess guess) {
+        return record.provesUnused(key, guess) && !conditions.isOutdated(key);
+    }
+
     /** For a member that stops: guesses nothing more, and {@link #unused} gives up every guess that was not asked for. */
     public void stop() {
         stopped = true;
@@ -262,7 +276,7 @@ public final class Guesses {
             open.removeIf(own ->
                     state.isEmpty() || own.guess.at().compareTo(state.get().mark()) <= 0 || isOver(own));
             boolean possible = !stopped
-                    && allowed.test(key.chainId())
+                    && conditions.mayGuess(key)
                     && member.ledger().version() >= KnownVersions.firstWithGuesses()
                     && member.leadership().ready()
                     && nanoTime.getAsLong() - handoverNanos >= HANDOVER.toNanos()

@@ -1,6 +1,8 @@
 package io.raftkms.signer.member.signing;
 
-import com.google.protobuf.ByteString;
+import static io.raftkms.signer.member.signing.Release.defect;
+import static io.raftkms.signer.member.signing.Release.unanswered;
+
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -11,18 +13,12 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestLimits;
-import io.raftkms.protocol.signbytes.CanonicalMessage;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.common.PhaseTimes;
 import io.raftkms.signer.common.PhaseTimes.Phase;
-import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.Guesses.ReadyGuess;
@@ -32,41 +28,53 @@ import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Refused;
-import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Unanswered;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's part of a signature:
+ * The leader's part of a signature. A request comes from a link of this member ({@link #sign}), or from another member
+ * ({@link #signForwarded}). A vote or proposal is then decided in one of three ways, and {@link Release} signs the bytes of
+ * the decision.
  *
- * <ol>
- *   <li>{@link #sign}: a request comes from a link of this member, or through {@link #signForwarded} from another one.
- *   <li>If the applied state already contains the decision, the leader answers at once. The applied state counts only
- *       while this member is a {@code ready} leader, which has applied every entry that it had when its leadership
- *       began. Otherwise a caller could get an answer from a member that is no longer the leader, or lags behind.
- *   <li>If the leader has guessed this vote ({@link Guesses}), its reservation is committed already.
- *   <li>Any other request goes through the log. When a majority has its entry on disk, {@code DoubleSignRule} decides,
- *       and a reservation becomes the mark.
- *   <li>{@link Release}: the key signs the bytes of the decision, and the signature is verified.
- *   <li>The answer goes to the link that asked, which reports it.
- * </ol>
+ * <table>
+ * <caption>The three ways; the first row that matches is taken</caption>
+ * <tr><th>way<th>when<th>who decides
+ * <tr><td>{@link #signGuessed guessed}<td>this run has guessed the vote; only with {@code guess_votes}<td>the ledger did,
+ *     when the guess was committed: see {@link Guesses}
+ * <tr><td>{@link #signApplied applied}<td>the applied state already contains the decision, and it counts ({@link
+ *     #appliedStateCounts})<td>the applied state: it repeats a reservation, or refuses
+ * <tr><td>{@link #signLogged logged}<td>otherwise; this is the default way<td>{@code DoubleSignRule}, when a majority has the
+ *     entry on disk; a reservation becomes the mark
+ * </table>
+ *
+ * <table>
+ * <caption>The conditions besides the ledger's decision</caption>
+ * <tr><th>for<th>condition<th>where
+ * <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
+ *     ledger<td>{@link Release#hasKey}, and again when the key signs
+ * <tr><td>every signature<td>the key's device can sign all that the request needs<td>{@link Release#whyUnsignable}
+ * <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power<td>{@link
+ *     SigningConditions#mayGuess}
+ * <tr><td>confirming a mark<td>the request counts as evidence of where its chain is<td>{@link
+ *     SigningConditions#countsAsEvidence}
+ * <tr><td>raw bytes<td>the configuration allows them, the ledger is current, and the key is enrolled and neither sealed nor
+ *     paused<td>{@link SigningConditions#allowsRawBytes}, {@link #signRawBytes}
+ * </table>
+ *
+ * <p>{@link Guesses} is called only for a key that this run was allowed to guess for at some time. A guess of another run or
+ * member needs no care here: it is in the ledger, and the rule decides about it.
  *
  * <p>If the leader dies after the commit, the next leader has the reservation too. It answers the repeated request in
- * step 2, with a signature of the same bytes.
+ * the applied way, with a signature of the same bytes.
  */
 public final class LeaderSigning {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderSigning.class);
@@ -80,8 +88,7 @@ public final class LeaderSigning {
     private final DecisionListener unlogged;
     private final PhaseTimes times;
     private final RequestOrigins origins;
-    private final Predicate<String> rawBytes;
-    private final BiPredicate<KeyState, Reservation> evidence;
+    private final SigningConditions conditions;
     private final Guesses guesses;
     private final ScheduledExecutorService later;
 
@@ -108,8 +115,7 @@ public final class LeaderSigning {
      * @param unlogged receives the answers that are not in the log
      * @param times receives how long commits take
      * @param origins receives which member asked
-     * @param rawBytes whether the configuration of this member allows Celestia's raw bytes on a chain
-     * @param evidence whether a request counts as evidence of where its chain is; must return at once
+     * @param conditions the same object that {@code guesses} has
      * @param guesses reserves what a node will ask for next
      * @param later runs what a signature does not have to wait for
      */
@@ -120,8 +126,7 @@ public final class LeaderSigning {
             DecisionListener unlogged,
             PhaseTimes times,
             RequestOrigins origins,
-            Predicate<String> rawBytes,
-            BiPredicate<KeyState, Reservation> evidence,
+            SigningConditions conditions,
             Guesses guesses,
             ScheduledExecutorService later) {
         this.member = member;
@@ -130,8 +135,7 @@ public final class LeaderSigning {
         this.unlogged = unlogged;
         this.times = times;
         this.origins = origins;
-        this.rawBytes = rawBytes;
-        this.evidence = evidence;
+        this.conditions = conditions;
         this.guesses = guesses;
         this.later = later;
     }
@@ -178,30 +182,58 @@ public final class LeaderSigning {
         if (unsignable.isPresent()) {
             return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
         }
-        Optional<CompletableFuture<Optional<ReadyGuess>>> guessed =
-                guesses.answerTo(request.key(), request.reservation());
+        Optional<CompletableFuture<Optional<ReadyGuess>>> guessed = conditions.mayHaveGuessed(request.key())
+                ? guesses.answerTo(request.key(), request.reservation())
+                : Optional.empty();
         if (guessed.isPresent()) {
             return guessed.get()
                     .thenCompose(ready -> ready.map(one ->
                                     signGuessed(request, one, remaining.minusNanos(nanoTime.getAsLong() - startNanos)))
                             .orElseGet(() -> notCommitted("the vote was guessed, but the log has to decide")));
         }
-        boolean ready = member.leadership().ready()
-                && !guesses.leavesOpen(request.key(), request.reservation().at());
+        // In this order: a ledger that was read before this member was ready could lack entries.
+        boolean counts = appliedStateCounts(request);
         LedgerState ledger = member.ledger();
-        Optional<Decision> applied = ready ? ledger.preview(request.key(), request.reservation()) : Optional.empty();
-        if (applied.isPresent()) {
-            report(() -> unlogged.answered(
-                    request.key(), request.validator(), request.reservation(), applied.get(), ledger));
-            return release.resultOf(request, applied.get(), remaining);
-        }
+        Optional<Decision> applied = counts ? ledger.preview(request.key(), request.reservation()) : Optional.empty();
+        return applied.isPresent()
+                ? signApplied(request, applied.get(), ledger, remaining)
+                : signLogged(request, ledger, remaining, startNanos, askedNanos);
+    }
+
+    /**
+     * The applied state counts only while this member is a {@code ready} leader, which has applied every entry that it had
+     * when its leadership began. Otherwise a caller could get an answer from a member that is no longer the leader, or lags
+     * behind. Nor does it count at the position of an unsigned guess of this run, which may be returned at any moment.
+     */
+    private boolean appliedStateCounts(SigningRequest request) {
+        return member.leadership().ready()
+                && !(conditions.mayHaveGuessed(request.key())
+                        && guesses.leavesOpen(
+                                request.key(), request.reservation().at()));
+    }
+
+    /** The applied way. The decision gets no entry in the log, so the listener is told of it. */
+    private CompletableFuture<SignatureResult> signApplied(
+            SigningRequest request, Decision decision, LedgerState ledger, Duration remaining) {
+        report(() -> unlogged.answered(request.key(), request.validator(), request.reservation(), decision, ledger));
+        return release.resultOf(request, decision, remaining);
+    }
+
+    /**
+     * The logged way: nothing is signed before the reservation is committed and applied.
+     *
+     * @param startNanos when {@code remaining} began, by the injected clock
+     * @param askedNanos the same moment by {@link System#nanoTime}, which the log uses for its times
+     */
+    private CompletableFuture<SignatureResult> signLogged(
+            SigningRequest request, LedgerState ledger, Duration remaining, long startNanos, long askedNanos) {
         // The log names the node's connection only where it can confirm a mark: see NodeEvidence.
         boolean counts = ledger.key(request.key())
-                .filter(state -> evidence.test(state, request.reservation()))
+                .filter(state -> conditions.countsAsEvidence(state, request.reservation()))
                 .isPresent();
         long connection = counts ? request.connection() : 0;
         Command.Reserve command = new Command.Reserve(request.key(), request.reservation(), connection);
-        return guesses.reserve(command).thenCompose(outcome -> {
+        return appendToLog(command).thenCompose(outcome -> {
             if (outcome instanceof Submission.NoOutcome unknown) {
                 return notCommitted(unknown.reason());
             }
@@ -219,8 +251,20 @@ public final class LeaderSigning {
     }
 
     /**
-     * The bytes are committed already. What follows from a prevote in the log is urgent, since it includes the guess of the
-     * precommit. What follows from a precommit is not, and would compete with the answer for the disk and the processors.
+     * Where this run guesses, {@link Guesses} must order the reservation among its guesses: an unsigned guess in the way is
+     * returned first, and a signed one becomes the mark first. That stays so after a reload has turned guessing off, because
+     * a guess may still be open or on its way to the log.
+     */
+    private CompletableFuture<Submission> appendToLog(Command.Reserve command) {
+        return conditions.mayGuess(command.key()) || conditions.mayHaveGuessed(command.key())
+                ? guesses.reserve(command)
+                : member.submit(command);
+    }
+
+    /**
+     * The guessed way: the bytes are committed already. What follows from a prevote in the log is urgent, since it includes
+     * the guess of the precommit. What follows from a precommit is not, and would compete with the answer for the disk and
+     * the processors.
      */
     private CompletableFuture<SignatureResult> signGuessed(
             SigningRequest request, ReadyGuess ready, Duration remaining) {
@@ -248,7 +292,7 @@ public final class LeaderSigning {
     private CompletableFuture<SignatureResult> signRawBytes(RawBytesRequest asked, Duration remaining) {
         long startNanos = nanoTime.getAsLong();
         String chain = asked.key().chainId();
-        Optional<Reason> refusal = rawBytes.test(chain)
+        Optional<Reason> refusal = conditions.allowsRawBytes(chain)
                 ? RequestLimits.violation(asked.request())
                         .map(ReasonCode.INVALID_REQUEST::because)
                         .or(() -> release.whyUnsignable(asked))
@@ -265,7 +309,7 @@ public final class LeaderSigning {
                     return notCommitted(doubt.get());
                 }
                 Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
-                return barred(asked.key()).map(LeaderSigning::refused).orElseGet(() -> release.resultOf(asked, left));
+                return barred(asked.key()).map(Release::refused).orElseGet(() -> release.resultOf(asked, left));
             });
         }
         return result.thenApply(answer -> {
@@ -307,171 +351,7 @@ public final class LeaderSigning {
         return unanswered(ReasonCode.KEY_UNUSABLE.because(request.key().chainId()));
     }
 
-    private static CompletableFuture<SignatureResult> refused(Reason reason) {
-        return CompletableFuture.completedFuture(new Refused(reason));
-    }
-
     private static CompletableFuture<SignatureResult> notCommitted(String why) {
         return unanswered(ReasonCode.NOT_COMMITTED.because(why));
-    }
-
-    private static CompletableFuture<SignatureResult> defect(String what) {
-        return unanswered(ReasonCode.DEFECT.because(what));
-    }
-
-    private static CompletableFuture<SignatureResult> unanswered(Reason reason) {
-        return CompletableFuture.completedFuture(new Unanswered(reason));
-    }
-
-    /**
-     * Turns a committed decision into a signature or a refusal. It signs the bytes of the decision, never those of the
-     * request. Only the vote extension comes from the request, and it is signed separately: a repeated precommit may
-     * bring another one, which is no double signature. Every signature comes from a key that verifies its signatures.
-     */
-    public static final class Release {
-        /**
-         * With less time than this, a missed deadline would say nothing about the key, but would still count against
-         * it.
-         */
-        static final Duration SHORTEST = Duration.ofMillis(50);
-
-        private final Function<KeyId, Optional<VerifiedKey>> keys;
-        private final Consumer<RefusalReason> refusals;
-
-        /**
-         * @param keys returns the keys with which this member can sign
-         * @param refusals receives the reason of each refusal; must return at once
-         */
-        public Release(Function<KeyId, Optional<VerifiedKey>> keys, Consumer<RefusalReason> refusals) {
-            this.keys = keys;
-            this.refusals = refusals;
-        }
-
-        boolean hasKey(KeyId key) {
-            return keys.apply(key)
-                    .map(health -> health.report().condition() != VerifiedKey.Condition.UNUSABLE)
-                    .orElse(false);
-        }
-
-        /** See {@link VerifiedKey#signAhead}. The signature leaves only through {@link #resultOf}, like any other. */
-        public void signAhead(KeyId key, ByteString reserved) {
-            keys.apply(key).ifPresent(found -> found.signAhead(reserved));
-        }
-
-        /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */
-        Optional<Reason> whyUnsignable(LeaderRequest request) {
-            if (request instanceof RawBytesRequest raw) {
-                String what = "the request " + raw.request().uniqueId();
-                return whyUnsignable(
-                        raw.key(), "raw bytes", what, raw.signBytes().size());
-            }
-            SigningRequest signing = (SigningRequest) request;
-            return signing.extensionBytes()
-                    .filter(extension -> !signing.extensionIsEmpty())
-                    .flatMap(extension ->
-                            whyUnsignable(signing.key(), "vote extensions", "the vote extension", extension.size()));
-        }
-
-        private Optional<Reason> whyUnsignable(KeyId key, String kind, String what, int size) {
-            return keys.apply(key)
-                    .map(VerifiedKey::traits)
-                    .flatMap(traits -> {
-                        if (!traits.signsText()) {
-                            return Optional.of("the key is in " + traits.place() + ", which signs no " + kind);
-                        }
-                        return size <= traits.largestMessage()
-                                ? Optional.empty()
-                                : Optional.of(what + " has " + size + " bytes to sign, and the key is in "
-                                        + traits.place() + ", which signs at most " + traits.largestMessage());
-                    })
-                    .map(ReasonCode.KEY_CANNOT_SIGN::because);
-        }
-
-        /**
-         * Answers a request according to a decision that this member has applied.
-         *
-         * @param remaining time until the caller stops waiting for the answer
-         */
-        CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
-            if (decision instanceof Decision.Refuse refuse) {
-                refusals.accept(refuse.reason());
-                return refused(
-                        Reason.of(request.key().chainId(), request.reservation().at(), refuse));
-            }
-            ByteString reserved = decision instanceof Decision.Reserve reserve
-                    ? reserve.reservation().signBytes()
-                    : ((Decision.Reuse) decision).signBytes();
-            return ifPossible(request.key(), remaining, key -> sign(key, reserved, request, remaining));
-        }
-
-        /**
-         * Signs Celestia's raw bytes, for a key that may sign. Checks once more that nobody can read the signed bytes
-         * as a vote, a proposal or an extension.
-         *
-         * @param remaining time until the caller stops waiting for the answer
-         */
-        CompletableFuture<SignatureResult> resultOf(RawBytesRequest request, Duration remaining) {
-            ByteString bytes = request.signBytes();
-            if (RawBytesGuard.looksCanonical(bytes)) {
-                return refused(ReasonCode.INVALID_REQUEST.because(
-                        "the raw bytes could be read as a vote, a proposal or an extension"));
-            }
-            return ifPossible(
-                    request.key(),
-                    remaining,
-                    key -> key.sign(bytes, remaining)
-                            .thenApply(signature -> new Signed(signature, RawBytesRequest.NO_TIME, Optional.empty())));
-        }
-
-        private CompletableFuture<SignatureResult> ifPossible(
-                KeyId id, Duration remaining, Function<VerifiedKey, CompletableFuture<SignatureResult>> signing) {
-            // Without time the caller has stopped waiting. Asking the key now would fail, and count against its health.
-            if (remaining.compareTo(SHORTEST) < 0) {
-                return unanswered(ReasonCode.TOO_LATE.because());
-            }
-            Optional<VerifiedKey> key = keys.apply(id);
-            if (key.isEmpty()) {
-                return unanswered(ReasonCode.KEY_UNUSABLE.because(id.chainId()));
-            }
-            return signing.apply(key.get())
-                    .exceptionally(failure -> new Unanswered(ReasonCode.KEY_FAILED.because(PlainCause.of(failure))));
-        }
-
-        private static CompletableFuture<SignatureResult> sign(
-                VerifiedKey key, ByteString reserved, SigningRequest request, Duration remaining) {
-            Optional<CanonicalMessage> message = CanonicalMessage.parse(reserved);
-            if (message.isEmpty()
-                    || !message.get()
-                            .at()
-                            .equals(Optional.of(request.reservation().at()))) {
-                return defect("the decision is about another position");
-            }
-            Instant timestamp = message.get() instanceof CanonicalVote vote
-                    ? vote.timestamp()
-                    : ((CanonicalProposal) message.get()).timestamp();
-            Optional<ByteString> extension =
-                    request.extensionIsEmpty() && !key.traits().signsText()
-                            ? Optional.empty()
-                            : request.extensionBytes();
-            if (extension.isPresent() && !isPrecommitForBlock(message.get())) {
-                return defect("an extension belongs to a precommit for a block only");
-            }
-            CompletableFuture<ByteString> signature = key.sign(reserved, remaining);
-            if (extension.isEmpty()) {
-                return signature.thenApply(bytes -> new Signed(bytes, timestamp, Optional.empty()));
-            }
-            // Each signature with shares takes a round trip, so the two go at the same time.
-            CompletableFuture<ByteString> extended = key.share().isPresent()
-                    ? key.sign(extension.get(), remaining)
-                    : signature.thenCompose(bytes -> key.sign(extension.get(), remaining));
-            return signature.thenCombine(
-                    extended, (bytes, extensionBytes) -> new Signed(bytes, timestamp, Optional.of(extensionBytes)));
-        }
-
-        private static boolean isPrecommitForBlock(CanonicalMessage message) {
-            return message instanceof CanonicalVote vote
-                    && vote.messageType() == Step.PRECOMMIT.messageType()
-                    && !vote.blockId().isNil();
-        }
     }
 }

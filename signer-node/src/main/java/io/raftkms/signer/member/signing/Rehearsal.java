@@ -14,7 +14,6 @@ import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec.ForwardFormatException;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult.Signed;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -44,7 +43,10 @@ public final class Rehearsal implements AutoCloseable {
         ConsensusPublicKey publicKey = seed.ed25519PublicKey();
         key = new KeyId(CHAIN, publicKey);
         signer = new VerifiedKey(new SoftsignConsensusKey(seed), publicKey);
-        release = new Release(asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(), reason -> {});
+        release = new Release(
+                asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(),
+                SignedHeightsRecord.NONE,
+                reason -> {});
     }
 
     /**

@@ -18,10 +18,13 @@ import io.raftkms.signer.member.signing.ForwardedReplies;
 import io.raftkms.signer.member.signing.Guesses;
 import io.raftkms.signer.member.signing.LeaderSigning;
 import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
+import io.raftkms.signer.member.signing.Release;
 import io.raftkms.signer.member.signing.RequestOrigins;
 import io.raftkms.signer.member.signing.Requests;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
+import io.raftkms.signer.member.signing.SignedHeightsRecord;
+import io.raftkms.signer.member.signing.SigningConditions;
+import io.raftkms.signer.member.signing.TestChainOptions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -63,7 +66,13 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                 Clock.systemUTC(),
                 AppliedObserver.NONE);
         VerifiedKey health = new VerifiedKey(signer, signer.publicKey(), System::nanoTime);
-        Release release = new Release(id -> id.equals(key) ? Optional.of(health) : Optional.empty(), reason -> {});
+        Release release = new Release(
+                id -> id.equals(key) ? Optional.of(health) : Optional.empty(), SignedHeightsRecord.NONE, reason -> {});
+        SigningConditions conditions = new SigningConditions(
+                TestChainOptions.NONE,
+                chain -> true,
+                SignedHeightsRecord.NONE,
+                (state, request) -> state.doubt().isPresent());
         LeaderSigning leading = new LeaderSigning(
                 member,
                 release,
@@ -71,11 +80,10 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                 DecisionListener.NONE,
                 PhaseTimes.NONE,
                 new RequestOrigins(System::nanoTime),
-                chain -> false,
-                (state, request) -> state.doubt().isPresent(),
+                conditions,
                 new Guesses(
                         member,
-                        chain -> false,
+                        conditions,
                         0,
                         (chain, result) -> {},
                         Guesses.GuessRecord.NONE,

@@ -27,7 +27,6 @@ import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +66,7 @@ class LeaderSigningTest {
     @Test
     void eachRefusalIsReportedWithItsReason() {
         List<RefusalReason> reported = new ArrayList<>();
-        Release release = new Release(key -> Optional.empty(), reported::add);
+        Release release = new Release(key -> Optional.empty(), SignedHeightsRecord.NONE, reported::add);
         Decision refusal = new Decision.Refuse(RefusalReason.CONFLICT, HeightRoundStep.ZERO);
 
         SignatureResult reply = release.resultOf(member.signing(request(prevote(5))), refusal, SigningMember.HOLD)

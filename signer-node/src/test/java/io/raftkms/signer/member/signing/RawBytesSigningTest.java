@@ -23,7 +23,6 @@ import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.signing.LeaderRequest.ForwardCodec;
 import io.raftkms.signer.member.signing.LeaderRequest.RawBytesRequest;
 import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import io.raftkms.signer.member.signing.wire.ForwardedReply;
 import io.raftkms.signer.member.signing.wire.ForwardedRequest;
@@ -87,8 +86,9 @@ class RawBytesSigningTest {
     @Test
     void keyThatIsNotEnrolledSignsNothing() {
         member.cluster.commitAtOnce();
-        LeaderSigning signing =
-                leading(new Release(key -> Optional.of(member.health), reason -> {}), DecisionListener.NONE);
+        LeaderSigning signing = leading(
+                new Release(key -> Optional.of(member.health), SignedHeightsRecord.NONE, reason -> {}),
+                DecisionListener.NONE);
         PrivvalRequest request =
                 new PrivvalRequest.SignRawBytes("other", compactBlock().rawBytes(), "compactBlock");
 
@@ -249,6 +249,7 @@ class RawBytesSigningTest {
     }
 
     private LeaderSigning leading(Release release, DecisionListener observer) {
+        member.rawBytes.addAll(List.of(Requests.CHAIN, "other"));
         return new LeaderSigning(
                 member.cluster,
                 release,
@@ -256,8 +257,7 @@ class RawBytesSigningTest {
                 observer,
                 PhaseTimes.NONE,
                 new RequestOrigins(member.nanos::get),
-                chain -> true,
-                (state, request) -> state.doubt().isPresent(),
+                member.conditions,
                 member.guesses,
                 member.scheduler);
     }

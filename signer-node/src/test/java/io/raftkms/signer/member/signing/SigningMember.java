@@ -14,7 +14,6 @@ import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.LeaderRequest.SigningRequest;
 import io.raftkms.signer.member.signing.LeaderSigning.DecisionListener;
-import io.raftkms.signer.member.signing.LeaderSigning.Release;
 import io.raftkms.signer.member.signing.SignatureService.SignatureResult;
 import java.time.Clock;
 import java.time.Duration;
@@ -39,17 +38,29 @@ final class SigningMember {
     final KeyId keyId = new KeyId(Requests.CHAIN, key.publicKey());
     final AtomicLong nanos = new AtomicLong(-1_000_000);
     final VerifiedKey health = new VerifiedKey(key, key.publicKey(), nanos::get);
-    final Release release = new Release(id -> id.equals(keyId) ? Optional.of(health) : Optional.empty(), reason -> {});
+    /** Keys for which the record of signed heights is ahead of the ledger. */
+    final Set<KeyId> outdated = ConcurrentHashMap.newKeySet();
+
+    final Release release = new Release(
+            id -> id.equals(keyId) ? Optional.of(health) : Optional.empty(), outdated::contains, reason -> {});
     /** Chains on which this member signs raw bytes. */
     final Set<String> rawBytes = ConcurrentHashMap.newKeySet();
 
     /** Chains on which this member guesses votes. */
     final Set<String> guessing = ConcurrentHashMap.newKeySet();
 
+    /** Chains on which the validator has a third of the voting power. */
+    final Set<String> indispensable = ConcurrentHashMap.newKeySet();
+
+    final SigningConditions conditions = new SigningConditions(
+            new TestChainOptions(rawBytes, guessing),
+            chain -> !indispensable.contains(chain),
+            outdated::contains,
+            (state, request) -> state.doubt().isPresent());
     final List<Guesses.Result> guessed = new CopyOnWriteArrayList<>();
     final Guesses guesses = new Guesses(
             cluster,
-            guessing::contains,
+            conditions,
             7,
             (chain, result) -> guessed.add(result),
             Guesses.GuessRecord.NONE,
@@ -65,8 +76,7 @@ final class SigningMember {
             DecisionListener.NONE,
             PhaseTimes.NONE,
             new RequestOrigins(nanos::get),
-            rawBytes::contains,
-            (state, request) -> state.doubt().isPresent(),
+            conditions,
             guesses,
             scheduler);
     final ClusterSignatureService service = new ClusterSignatureService(
@@ -124,6 +134,6 @@ final class SigningMember {
     Release releaseWith(KeyTraits traits) {
         key.traits = traits;
         VerifiedKey ofDevice = new VerifiedKey(key, key.publicKey(), nanos::get);
-        return new Release(id -> Optional.of(ofDevice), reason -> {});
+        return new Release(id -> Optional.of(ofDevice), outdated::contains, reason -> {});
     }
 }
