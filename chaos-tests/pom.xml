@@ -16,7 +16,7 @@
   <properties>
     <!-- The tests that start member processes (*IT): -DskipITs leaves them out. -->
     <skipITs>false</skipITs>
-    <!-- Kills of each kind inside one build; .ci/kills does more. -->
+    <!-- Kills of each kind inside one build; chaos-tests/suites/kills does more. -->
     <raftkms.kill.rounds>1</raftkms.kill.rounds>
   </properties>
 
@@ -123,7 +123,7 @@
 
   <profiles>
     <profile>
-      <!-- What .ci/lifecycle runs, and nothing else; its reports do not mix with those of a build. -->
+      <!-- What chaos-tests/suites/lifecycle runs, and nothing else; its reports do not mix with those of a build. -->
       <id>lifecycle</id>
       <build>
         <plugins>
@@ -144,7 +144,7 @@
       </build>
     </profile>
     <profile>
-      <!-- What .ci/chaos runs, and nothing else: it needs a docker engine and the image. -->
+      <!-- What chaos-tests/suites/chaos runs, and nothing else: it needs a docker engine and the image. -->
       <id>chaos</id>
       <build>
         <plugins>

@@ -144,7 +144,7 @@
       <artifactId>archunit-junit5</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Runs the committed inputs of the decoders, and looks for more of them guided by coverage (chaos-tests/fuzz). -->
+    <!-- Runs the committed inputs of the decoders, and looks for more of them guided by coverage (chaos-tests/suites/fuzz). -->
     <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
@@ -197,7 +197,7 @@
             <configuration>
               <executable>${java.home}/bin/java</executable>
               <arguments>
-                <argument>${project.basedir}/../deploy/jvm/UnsignedJars.java</argument>
+                <argument>${project.basedir}/../deploy/build/jvm/UnsignedJars.java</argument>
                 <argument>${project.build.directory}/lib</argument>
               </arguments>
             </configuration>
@@ -242,7 +242,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pnative package: the program compiled ahead of time, target/native/raftkms. deploy/native/build says with what. -->
+      <!-- mvn -Pnative package: the program compiled ahead of time, target/native/raftkms. deploy/build/native/build says with what. -->
       <id>native</id>
       <build>
         <plugins>
@@ -257,7 +257,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${project.basedir}/../deploy/native/build</executable>
+                  <executable>${project.basedir}/../deploy/build/native/build</executable>
                   <arguments>
                     <argument>${project.build.directory}</argument>
                     <argument>${project.version}</argument>
@@ -286,7 +286,7 @@
                   <goal>exec</goal>
                 </goals>
                 <configuration>
-                  <executable>${project.basedir}/../deploy/dist/package</executable>
+                  <executable>${project.basedir}/../deploy/build/dist/package</executable>
                   <arguments>
                     <argument>${project.build.directory}</argument>
                     <argument>${project.version}</argument>
@@ -301,7 +301,7 @@
                 </goals>
                 <configuration>
                   <skip>${raftkms.image.skip}</skip>
-                  <executable>${project.basedir}/../deploy/docker/build</executable>
+                  <executable>${project.basedir}/../deploy/build/image/build</executable>
                   <arguments>
                     <argument>${project.build.directory}/dist/raftkms-${project.version}</argument>
                     <argument>${project.version}</argument>

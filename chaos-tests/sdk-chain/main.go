@@ -1,6 +1,6 @@
 // Command simd is a node of a test chain that jails and slashes as production chains do: it consists of the Cosmos SDK's own auth, bank,
 // staking, distribution, slashing and evidence modules. It has no x/gov and no x/upgrade; `start --halt-height` halts it for an upgrade.
-// .ci/nodes builds it, and .ci/year runs it.
+// .ci/nodes builds it, and chaos-tests/suites/year runs it.
 package main
 
 import (

@@ -1,6 +1,6 @@
 # One member of raftkms. docs/docker.md goes through running it. The context is the unpacked distribution:
 #   mvn -Pdist package        or, by hand, docker build -f deploy/docker/Dockerfile signer-node/target/dist/raftkms-VERSION
-# deploy/docker/archive makes the same image without an engine, and reads its settings from the end of this file.
+# deploy/build/image/archive makes the same image without an engine, and reads its settings from the end of this file.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 

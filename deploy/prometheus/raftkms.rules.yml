@@ -1,6 +1,6 @@
 # Alerts for raftkms. One Prometheus job is one cluster, and its name begins with raftkms (prometheus.yml).
 # FILE is the raftkms.toml of a running member. critical: votes are being lost, or one more failure would lose them.
-# The *.test.yml files have cases for and against each alert; .ci/monitoring runs them.
+# The *.test.yml files have cases for and against each alert; chaos-tests/suites/monitoring runs them.
 groups:
   - name: raftkms
     rules:

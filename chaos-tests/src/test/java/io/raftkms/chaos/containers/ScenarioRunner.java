@@ -125,7 +125,7 @@ final class ScenarioRunner implements BeforeAllCallback, BeforeEachCallback, Aft
                 ? "RAFTKMS_CHAOS_SCRIPT='" + scenario.script().replace('\n', ';') + "' "
                 : "";
         String again = "RAFTKMS_CHAOS_SEED=" + SEED + " " + one + "RAFTKMS_CHAOS_ONLY='" + name.replaceFirst("-.*", "")
-                + "' .ci/chaos";
+                + "' chaos-tests/suites/chaos";
         Plan plan = new Plan(
                 SEED,
                 schedule,

@@ -54,7 +54,7 @@ class ScheduleTest {
 
     @Test
     void readsEveryScriptThatHasAName() throws IOException {
-        try (Stream<Path> scripts = Files.list(Path.of("scripts"))) {
+        try (Stream<Path> scripts = Files.list(Path.of("schedules"))) {
             assertThat(scripts.toList())
                     .isNotEmpty()
                     .allSatisfy(script -> assertThat(

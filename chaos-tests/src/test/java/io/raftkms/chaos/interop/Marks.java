@@ -36,8 +36,8 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Moves a validator's key with marks of any age; {@code chaos-tests/marks} has the options. Exit code 0 only if nothing
- * was signed twice and each validator signs again; 2 for wrong arguments.
+ * Moves a validator's key with marks of any age; {@code chaos-tests/suites/marks} has the options. Exit code 0 only if
+ * nothing was signed twice and each validator signs again; 2 for wrong arguments.
  */
 public final class Marks {
     private static final String USAGE = "usage: [--nodes DIR] [--only TEXT] [--members N]";

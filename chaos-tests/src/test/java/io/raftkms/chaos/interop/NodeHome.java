@@ -224,7 +224,7 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
         public Path binary(Path cache) {
             Path binary = cache.resolve(toString().replace(' ', '-')).resolve(program);
             if (!Files.isExecutable(binary)) {
-                throw new IllegalStateException(binary + " is missing; .ci/interop builds it");
+                throw new IllegalStateException(binary + " is missing; chaos-tests/suites/interop builds it");
             }
             return binary;
         }

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs three of the mutants of {@code chaos-tests/mutants}, those that need a single member: one with a wrong rule, one
- * with a wrong release and one with a wrong disk. Between them they break S1, S2, S3 and S7.
+ * Runs three of the mutants of {@code chaos-tests/suites/mutants}, those that need a single member: one with a wrong
+ * rule, one with a wrong release and one with a wrong disk. Between them they break S1, S2, S3 and S7.
  */
 @Timeout(value = 6, unit = TimeUnit.MINUTES)
 class MutantsLifecycle {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * Upgrades a cluster from a released build to the current one under load, member by member, and goes back.
- * {@code chaos-tests/upgrade} compiles the released build and names it in this variable.
+ * {@code chaos-tests/suites/upgrade} compiles the released build and names it in this variable.
  */
 @EnabledIfEnvironmentVariable(named = ReleasedBuildLifecycle.RELEASED, matches = ".+")
 @Timeout(value = 10, unit = TimeUnit.MINUTES)

@@ -62,7 +62,7 @@ class StormLifecycle {
         long seed = new Random().nextInt(1_000_000);
         Schedule schedule = Schedule.random(seed, Duration.ofSeconds(SECONDS), faults);
         Path bundle = program.home().resolve("chaos-tests/target/bundle-" + honest + "-" + hostile + "-" + seed);
-        String again = "chaos-tests/storm --seed " + seed + " --honest " + honest + " --hostile " + hostile
+        String again = "chaos-tests/suites/storm --seed " + seed + " --honest " + honest + " --hostile " + hostile
                 + " --raw-bytes " + rawBytes + " --script " + bundle.resolve("schedule.txt");
         System.out.println(again);
         Verdict verdict = new StormRun(

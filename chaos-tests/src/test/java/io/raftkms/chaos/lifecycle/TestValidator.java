@@ -108,7 +108,7 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
                     + context.getRequiredTestClass().getSimpleName()
                     + context.getTestMethod()
                             .map(method -> "#" + method.getName() + "*")
-                            .orElse("") + "' .ci/lifecycle";
+                            .orElse("") + "' chaos-tests/suites/lifecycle";
             for (TestCluster cluster : clusters) {
                 cluster.leaveTraces(again);
                 cluster.dump(System.out);

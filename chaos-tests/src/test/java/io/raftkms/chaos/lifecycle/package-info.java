@@ -1,2 +1,5 @@
-/** Tests members as operators handle them: real processes, real files, one short case each. .ci/lifecycle runs them. */
+/**
+ * Tests members as operators handle them: real processes, real files, one short case each. chaos-tests/suites/lifecycle
+ * runs them.
+ */
 package io.raftkms.chaos.lifecycle;

@@ -29,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Plays scenes with signers that are broken on purpose, and with the sound one: the judge must catch the mutant only.
- * {@code chaos-tests/mutants} has the options. Exit code 0 only if all chosen mutants were caught; 2 for an unknown name or
- * option.
+ * {@code chaos-tests/suites/mutants} has the options. Exit code 0 only if all chosen mutants were caught; 2 for an
+ * unknown name or option.
  */
 public final class Mutants {
     private static final String USAGE = "usage: [--out DIR] [--commit TEXT] [--page FILE] [VARIANT...]; variants are: ";

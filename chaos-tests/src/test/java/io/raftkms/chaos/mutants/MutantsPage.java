@@ -210,7 +210,7 @@ public final class MutantsPage {
         static Result read(Path directory, String variant) throws IOException {
             Path file = file(directory, variant);
             if (!Files.exists(file)) {
-                throw new IllegalStateException("no " + file + ": chaos-tests/mutants " + variant + " makes it");
+                throw new IllegalStateException("no " + file + ": chaos-tests/suites/mutants " + variant + " makes it");
             }
             return new ObjectMapper().readValue(file.toFile(), Result.class);
         }

@@ -85,6 +85,6 @@ class RowTest {
         assertThat(Result.read(directory, "forgets")).isEqualTo(result);
         assertThatIllegalStateException()
                 .isThrownBy(() -> Result.read(directory, "another"))
-                .withMessageContaining("chaos-tests/mutants another makes it");
+                .withMessageContaining("chaos-tests/suites/mutants another makes it");
     }
 }

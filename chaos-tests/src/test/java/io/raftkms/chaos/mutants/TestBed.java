@@ -247,7 +247,7 @@ final class TestBed implements AutoCloseable {
     /** Writes what helps to explain the scene into its directory. */
     void leaveTraces(String variant) {
         if (cluster != null) {
-            cluster.leaveTraces("chaos-tests/mutants " + variant);
+            cluster.leaveTraces("chaos-tests/suites/mutants " + variant);
         }
     }
 

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * One page about several runs. A directory beside it, with the same name, has the picture and the figures of each run.
- * {@code chaos-tests/report} runs it as {@code ReportPage PAGE RUN...}.
+ * {@code chaos-tests/suites/report} runs it as {@code ReportPage PAGE RUN...}.
  */
 public final class ReportPage {
     private static final int LONGEST = 10;
@@ -69,7 +69,7 @@ public final class ReportPage {
         StringBuilder text = new StringBuilder("""
                 # Long runs under faults
 
-                Written by `chaos-tests/report` from what `chaos-tests/soak` left.
+                Written by `chaos-tests/suites/report` from what `chaos-tests/suites/soak` left.
 
                 | seed | commit | profile | faults | signatures released | conflicts refused | other refusals | of honest nodes | votes lost | checks by killing all | violations |
                 |---|---|---|---|---|---|---|---|---|---|---|

@@ -23,7 +23,7 @@ class ReportPageTest {
                 "abc123",
                 seed,
                 "lan",
-                "chaos-tests/soak --seed " + seed,
+                "chaos-tests/suites/soak --seed " + seed,
                 "2026-11-23T03:00:00Z",
                 "2 processors",
                 2,

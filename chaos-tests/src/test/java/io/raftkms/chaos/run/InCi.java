@@ -7,9 +7,10 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks the few long tests that {@code .ci/run} has time for: those that guard the promises best. {@code .ci/lifecycle}
- * and {@code .ci/chaos} run all others with {@code RAFTKMS_ALL=yes}, or when they are named. If such a test fails only
- * because a machine is slow, repair the test or remove this mark.
+ * Marks the few long tests that {@code .ci/run} has time for: those that guard the promises best.
+ * {@code chaos-tests/suites/lifecycle} and {@code chaos-tests/suites/chaos} run all others with
+ * {@code RAFTKMS_ALL=yes}, or when they are named. If such a test fails only because a machine is slow, repair the test
+ * or remove this mark.
  */
 @Tag("ci")
 @Target({ElementType.TYPE, ElementType.METHOD})

@@ -156,7 +156,7 @@ public final class Kills {
     static Result run(Program program, Path directory, List<Kind> kinds, PrintStream out)
             throws IOException, InterruptedException, MalformedException {
         String names = kinds.stream().distinct().map(Kind::name).collect(Collectors.joining(" "));
-        Plan plan = Plan.ofOneNode(Distance.LAN, RATE, "RAFTKMS_KILL_BLOWS='" + names + "' .ci/kills");
+        Plan plan = Plan.ofOneNode(Distance.LAN, RATE, "RAFTKMS_KILL_BLOWS='" + names + "' chaos-tests/suites/kills");
         Pulse pulse = new Pulse();
         return Run.with(program, plan, directory, LoopKind.NEW, pulse::see, run -> {
             Result result;

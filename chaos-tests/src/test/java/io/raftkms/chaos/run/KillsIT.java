@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Every build runs a few kills of each kind, one after the other against one cluster; .ci/kills runs more. */
+/**
+ * Every build runs a few kills of each kind, one after the other against one cluster; chaos-tests/suites/kills runs
+ * more.
+ */
 class KillsIT {
     private static final int ROUNDS = Integer.getInteger("raftkms.kill.rounds", 1);
 

@@ -27,8 +27,8 @@ import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Measures the table of failover times, with rounds of one event on one cluster with one node, and with either accept
- * loop; {@code chaos-tests/liveness} has the options. Exit code 0 if all rounds were completed and nothing was signed
- * twice, whatever their times; 2 for wrong arguments.
+ * loop; {@code chaos-tests/benchmarks/liveness} has the options. Exit code 0 if all rounds were completed and nothing
+ * was signed twice, whatever their times; 2 for wrong arguments.
  */
 public final class Liveness {
     private static final String USAGE =
@@ -131,7 +131,7 @@ public final class Liveness {
 
     private static Measured measure(Event event, LoopKind loop, Options options) throws Exception {
         Path directory = Workplace.create();
-        Plan plan = Plan.ofOneNode(event.distance(), options.number("--rate"), "chaos-tests/liveness");
+        Plan plan = Plan.ofOneNode(event.distance(), options.number("--rate"), "chaos-tests/benchmarks/liveness");
         Pulse pulse = new Pulse();
         Measured measured;
         try {

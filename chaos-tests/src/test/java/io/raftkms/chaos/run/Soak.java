@@ -44,7 +44,7 @@ import org.awaitility.core.ConditionTimeoutException;
  * what it knows, and the nodes get their answers and rest. The observations of the chapter are then read once and packed.
  * Only a few digests of each vote stay in memory, so all chapters can be judged together.
  *
- * <p>{@code chaos-tests/soak} has the options. Exit code 0 only if everything held; 2 for wrong arguments.
+ * <p>{@code chaos-tests/suites/soak} has the options. Exit code 0 only if everything held; 2 for wrong arguments.
  */
 public final class Soak {
     private static final String USAGE =
@@ -171,7 +171,7 @@ public final class Soak {
                 Distance.valueOf(options.text("--profile").toUpperCase(Locale.ROOT)),
                 options.number("--rate"),
                 0,
-                options.without("--commit", "--out", "--workplace").line("chaos-tests/soak"));
+                options.without("--commit", "--out", "--workplace").line("chaos-tests/suites/soak"));
         return new SoakPlan(
                 plan,
                 minutes,

@@ -29,7 +29,7 @@ import java.util.function.Predicate;
 
 /**
  * Runs processes on this machine under a schedule of faults, and judges them by what an observer saw. As a program it has
- * the options of {@code chaos-tests/storm}; exit code 0 only if everything held, 2 for wrong arguments.
+ * the options of {@code chaos-tests/suites/storm}; exit code 0 only if everything held, 2 for wrong arguments.
  *
  * @param directory empty, and with a short path, because unix sockets are created below it
  * @param out faults are printed here
@@ -53,7 +53,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
         Schedule schedule;
         Optional<String> script = options.given("--script");
         if (script.isPresent()) {
-            Path named = program.home().resolve("chaos-tests/scripts").resolve(script.get());
+            Path named = program.home().resolve("chaos-tests/schedules").resolve(script.get());
             schedule = Schedule.parse(Files.readString(Files.exists(named) ? named : Path.of(script.get())));
         } else {
             schedule =
@@ -67,7 +67,7 @@ public record StormRun(Program program, Plan plan, Path directory, PrintStream o
                 Distance.valueOf(options.text("--distance").toUpperCase(Locale.ROOT)),
                 options.number("--rate"),
                 options.number("--raw-bytes"),
-                options.without("--bundle", "--workplace").line("chaos-tests/storm"));
+                options.without("--bundle", "--workplace").line("chaos-tests/suites/storm"));
         System.out.println("again: " + plan.again());
         System.out.print(plan.schedule().script());
         return options.inWorkplace(directory -> {

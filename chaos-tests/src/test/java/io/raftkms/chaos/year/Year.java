@@ -14,7 +14,8 @@ import java.util.concurrent.Callable;
 
 /**
  * Plays the {@link Stages} in order, and lets the chain judge after each: {@code Year --simd PROGRAM [--until STAGE]
- * [--block-ms N] [--build DIRECTORY]}. {@code .ci/year} explains the options. Exit code 0 only if every stage passed.
+ * [--block-ms N] [--build DIRECTORY]}. {@code chaos-tests/suites/year} explains the options. Exit code 0 only if every
+ * stage passed.
  */
 public final class Year {
     private static final List<String> OPTIONS = List.of("--simd", "--until", "--block-ms", "--build");

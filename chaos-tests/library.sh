@@ -1,0 +1,114 @@
+# Sourced by the suites and benchmarks: counts checks, waits, cleans up, and runs the Java side of chaos-tests.
+# It includes .ci/setup, which has say, fail and step, and installs missing tools.
+# shellcheck shell=bash
+
+# The top of the source tree.
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=.ci/setup
+. "$root/.ci/setup"
+
+# ---- checks ----
+passed=0
+failed=0
+
+# Prints and counts the result of a check. Exit code 0 is a pass.
+record() { # EXIT-CODE NAME
+  if [ "$1" -eq 0 ]; then
+    say "ok      $2"
+    passed=$((passed + 1))
+  else
+    say "FAILED  $2"
+    failed=$((failed + 1))
+  fi
+}
+
+# Runs a command as a check. Shows the end of its output only if it fails.
+check() { # NAME COMMAND...
+  local check_output check_code=0
+  check_output=$(mktemp)
+  output_to "$check_output" "${@:2}" || check_code=$?
+  record "$check_code" "$1"
+  [ "$check_code" -eq 0 ] || tail -n 40 "$check_output" | sed 's/^/        /'
+  rm -f "$check_output"
+}
+
+# Runs a long command as a check, with its output and its duration.
+check_step() { # NAME COMMAND...
+  if step "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)); fi
+}
+
+# Prints the last line of a suite, and fails if a check has failed.
+summary() { # SUITE [NOTE]
+  say "$1: $passed passed, $failed failed${2:+, $2}"
+  [ "$failed" -eq 0 ]
+}
+
+# Ends a suite that cannot run on this machine.
+skip_suite() { # SUITE REASON
+  say "$1: skipped, $2"
+  summary "$1"
+  exit
+}
+
+# ---- waiting ----
+# Repeats a command until it succeeds, and fails when the time is over.
+await() { # SECONDS COMMAND...
+  local deadline=$((SECONDS + $1))
+  until "${@:2}"; do
+    [ "$SECONDS" -lt "$deadline" ] || return 1
+    sleep 0.5
+  done
+}
+
+# Runs a command with all of its output in a file. After `await`, the file has the output of the last attempt.
+output_to() { # FILE COMMAND...
+  "${@:2}" >"$1" 2>&1
+}
+
+# ---- clean-up ----
+# Stops the background jobs of this shell, and waits for them.
+stop_jobs() { # SIGNAL
+  # shellcheck disable=SC2046 # process ids are words
+  kill "-$1" $(jobs -pr) 2>/dev/null || true
+  { wait; } 2>/dev/null
+}
+
+# Sets "place" to a new directory. When the script exits, its jobs are stopped and the directory is removed.
+make_place() { # MKTEMP-ARGUMENT...
+  place=$(mktemp -d "$@")
+  trap 'stop_jobs TERM; rm -rf "$place"' EXIT
+}
+
+# ---- the Java side ----
+# Operators get the native program: if it is missing or older than a source, CI must not test the JVM instead.
+native_in_ci() { [ "${CI:-}" != true ] || export RAFTKMS_RUNTIME="${RAFTKMS_RUNTIME:-native}"; }
+
+# Runs a main class of chaos-tests.
+chaos() { # CLASS ARGUMENT...
+  "$(java_command)" "-Xmx${RAFTKMS_CHAOS_HEAP:-256m}" -Draftkms.home="$PWD" -Draftkms.chaos.verbose="${RAFTKMS_VERBOSE:-false}" \
+    -cp 'chaos-tests/target/lib/*:chaos-tests/target/raftkms-chaos-tests-0.1.0-SNAPSHOT-tests.jar' "$@"
+}
+
+# Fills the array "options" with Maven's options for the cases that match the pattern. If it is empty, chooses those that CI has time for
+# (@InCi), or all of them with RAFTKMS_ALL=yes.
+choose_cases() { # PATTERN
+  options=()
+  if [ -n "$1" ]; then
+    options+=("-Dit.test=$1")
+  elif [ -z "${RAFTKMS_ALL:-}" ]; then
+    options+=(-Dgroups=ci)
+  fi
+}
+
+# Counts the cases that Maven has run for a suite, and prints the summary. Fails also if Maven has failed, or has run no case.
+summary_of_cases() { # SUITE MAVEN-EXIT-CODE
+  local file=chaos-tests/target/$1/summary.xml completed bad
+  [ -f "$file" ] || fail "$1: nothing ran"
+  completed=$(xml_number completed "$file")
+  bad=$(($(xml_number errors "$file") + $(xml_number failures "$file")))
+  passed=$((passed + completed - bad - $(xml_number skipped "$file")))
+  failed=$((failed + bad))
+  summary "$1" && [ "$2" -eq 0 ] && [ "$completed" -gt 0 ]
+}
+
+xml_number() { sed -n "s:.*<$1>\([0-9]*\)</$1>.*:\1:p" "$2"; }

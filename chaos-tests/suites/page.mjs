@@ -1,0 +1,205 @@
+// Called by chaos-tests/suites/page: node chaos-tests/suites/page.mjs PLAYWRIGHT PLACE SCREENSHOTS. PLACE has the homes of a running demo in demo/cluster
+// and its output in demo.txt. Looks at the page only as a reader does, by its texts: the page's own policy forbids scripts from outside.
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+
+const [playwright, place, screenshots] = process.argv.slice(2).map(path => resolve(path));
+const { chromium } = createRequire(`${playwright}/`)('playwright-core');
+
+const START_MS = 60_000;
+const KILL_MS = 60_000;
+/** From the leader's death until the page shows another one: an election and two looks of the page. */
+const FAILOVER_MS = 10_000;
+const PHONE = 360;
+
+let passed = 0;
+let failed = 0;
+
+/**
+ * @param {string} name
+ * @param {() => Promise<boolean>} holds
+ */
+async function check(name, holds) {
+  let reason = '';
+  const held = await holds().catch(failure => {
+    reason = `: ${failure.message}`;
+    return false;
+  });
+  if (held) {
+    passed++;
+  } else {
+    failed++;
+  }
+  console.log(`${held ? 'ok' : 'FAILED'}  ${name}${reason}`);
+}
+
+/**
+ * Repeats a question until it has an answer.
+ *
+ * @template T
+ * @param {string} what
+ * @param {number} limitMs
+ * @param {() => Promise<T | null>} question
+ * @returns {Promise<T>}
+ */
+async function until(what, limitMs, question) {
+  const deadline = Date.now() + limitMs;
+  while (Date.now() < deadline) {
+    const answer = await question().catch(() => null);
+    if (answer !== null) {
+      return answer;
+    }
+    await pause(100);
+  }
+  throw new Error(`no ${what} within ${limitMs / 1000} s`);
+}
+
+/**
+ * The address of a member's page, from its configuration.
+ *
+ * @param {string} name
+ */
+function address(name) {
+  const toml = readFileSync(`${place}/demo/cluster/${name}/raftkms.toml`, 'utf8');
+  const listen = /^\[http\]\s+listen = "([^"]+)"/m.exec(toml);
+  if (listen === null) {
+    throw new Error(`member ${name} has no [http] listen`);
+  }
+  return `http://${listen[1]}/`;
+}
+
+/** A member that outlives the demo's kill: one that does not lead, once leadership has followed the link. */
+async function follower() {
+  const status = await (await fetch(`${address('a')}api/status`)).json();
+  const leader = status.members.find(member => member.name === status.leader);
+  const settled = leader?.facts?.links.some(link => link.state === 'admitted');
+  return settled ? ['a', 'b', 'c'].find(name => name !== status.leader) : null;
+}
+
+/** The leader that the demo has killed; null before that. */
+async function victim() {
+  return /killed member (\w+)/.exec(readFileSync(`${place}/demo.txt`, 'utf8'))?.[1] ?? null;
+}
+
+const member = await until('signing cluster', START_MS, follower);
+const origin = address(member);
+const browser = await chromium.launch({
+  executablePath: process.env.CHROMIUM,
+  // Chromium's sandbox does not work for root.
+  chromiumSandbox: process.getuid() !== 0,
+});
+const page = await browser.newPage({ viewport: { width: 1100, height: 800 }, colorScheme: 'light' });
+/** @type {string[]} */
+const complaints = [];
+page.on('console', message => complaints.push(...(message.type() === 'error' ? [message.text()] : [])));
+page.on('pageerror', error => complaints.push(error.message));
+page.on('request', request => complaints.push(...(request.url().startsWith(origin) ? [] : [`asks ${request.url()}`])));
+
+/**
+ * Waits until an element has a text.
+ *
+ * @param {string} selector
+ * @param {RegExp} text
+ * @param {number} [timeout]
+ */
+async function shows(selector, text, timeout = FAILOVER_MS) {
+  await page.locator(selector, { hasText: text }).first().waitFor({ timeout });
+  return true;
+}
+
+/**
+ * From now on, changes the member's status before the page gets it.
+ *
+ * @param {(status: any) => void} change
+ */
+async function answer(change) {
+  await page.route('**/api/status', async route => {
+    const status = await (await route.fetch()).json();
+    change(status);
+    await route.fulfill({ json: status });
+  });
+}
+
+try {
+  await page.goto(origin);
+  await check('begins with the state and the last position', () => shows('h1', /^SIGNING: demo-1 at \d+\/0\/\w+$/));
+  await check('the position rises', async () => {
+    const before = await page.locator('h1').textContent();
+    return until('later position', FAILOVER_MS, async () =>
+      (await page.locator('h1').textContent()) === before ? null : true,
+    );
+  });
+  await check('shows three members and their leader', async () => {
+    await shows('#members tr', /leader/);
+    return (await page.locator('#members tbody tr').count()) === 3;
+  });
+  await check('counts signed requests', () => shows('#chains td[data-head="Signed"]', /^[1-9]/));
+  await check('shows the link that the node asks on', () => shows('#links tr', /admitted/));
+  await check('draws the latency', async () => {
+    await shows('#latency-text', /Last minute: [\d,]+ requests, the slowest/);
+    return page.locator('#latency canvas').isVisible();
+  });
+
+  const killed = await until('kill of the leader', KILL_MS, victim);
+  const begun = Date.now();
+  await check('shows that the killed leader is gone', () =>
+    shows('#members tr', new RegExp(`^\\s*${killed}\\s*no answer`)),
+  );
+  await check('shows the next leader in the time line', () =>
+    shows('#leaders li:first-child', new RegExp(`(?!${killed})\\w leads in term`)),
+  );
+  await check('signs again', () => shows('h1', /^SIGNING: /));
+  console.log(`    ${Date.now() - begun} ms after the kill`);
+  await check('says what to do about it', () => shows('#warnings li', /does not answer.*raftkms start/));
+
+  mkdirSync(screenshots, { recursive: true });
+  for (const colorScheme of ['light', 'dark']) {
+    for (const width of [1100, PHONE]) {
+      await page.emulateMedia({ colorScheme });
+      await page.setViewportSize({ width, height: 800 });
+      // The plot follows the width a frame later.
+      await pause(300);
+      await check(`${colorScheme}, ${width} pixels wide: no sideways scrolling`, async () => {
+        const picture = await page.screenshot({ fullPage: true, caret: 'initial' });
+        writeFileSync(`${screenshots}/${colorScheme}-${width}.png`, picture);
+        // A full picture is as wide as one can scroll; PNG has the width in bytes 16 to 19.
+        return picture.readUInt32BE(16) === width;
+      });
+    }
+  }
+  await check('a long cause is below a short heading, also on a phone', async () => {
+    const members = ['a', 'b', 'c'].map(name => `${name} (${name}.example.org:26670)`).join(', ');
+    const cause = `no leader: a majority of ${members} must run`;
+    await answer(status => {
+      status.summary = { signing: 0, total: 1, headline: 'NOT SIGNING: no leader' };
+      status.health = { healthy: false, cause, next: 'raftkms start' };
+    });
+    await page.setViewportSize({ width: PHONE, height: 800 });
+    await shows('h1', /^NOT SIGNING: no leader$/);
+    await shows('#cause', /a majority of a .* must run$/);
+    await shows('#next', /raftkms start$/);
+    return ((await page.locator('h1').boundingBox())?.height ?? 800) < 100;
+  });
+  await check('of 200 chains, shows the first with their advice, and finds the others', async () => {
+    await answer(status => {
+      const chains = Array.from({ length: 200 }, (_, i) => ({ ...status.chains[0], chain_id: `chain-${i}` }));
+      const paused = { state: 'paused', label: 'paused', signs: false, cause: 'it is paused', next: 'raftkms resume' };
+      status.chains = [{ ...chains[0], ...paused }, ...chains.slice(1)];
+    });
+    await shows('#chains .explanation', /To do: raftkms resume$/);
+    await shows('#more', /^And 188 more/);
+    await page.locator('#filter').fill('chain-177');
+    await shows('#links tr', /chain-177/);
+    return (await page.locator('#chains tbody th').count()) === 1;
+  });
+  await check('no errors in the console, and no requests elsewhere', async () => {
+    complaints.forEach(complaint => console.log(`    ${complaint}`));
+    return complaints.length === 0;
+  });
+} finally {
+  await browser.close();
+}
+console.log(`page: ${passed} passed, ${failed} failed`);
+process.exitCode = failed === 0 ? 0 : 1;
