@@ -60,6 +60,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
+    <jacoco.version>0.8.15</jacoco.version>
 
     <!-- The newest Error Prone that runs on 17; the jdk25 profile takes a newer one. -->
     <errorprone.version>2.42.0</errorprone.version>
@@ -69,6 +70,8 @@
     <raftkms.jvm.args>-Dio.netty.allocator.type=pooled</raftkms.jvm.args>
     <!-- Tests of a few seconds: the second compiler would take longer than it saves. consensus/model takes it. -->
     <raftkms.test.compiler>-XX:TieredStopAtLevel=1</raftkms.test.compiler>
+    <!-- Empty unless the coverage profile is active. -->
+    <raftkms.test.coverage />
     <!-- Its warnings end no build and take half of the compile time; -Draftkms.errorprone= shows them. -->
     <raftkms.errorprone>-XepDisableAllWarnings</raftkms.errorprone>
     <!-- -Pdist without the image. -->
@@ -456,11 +459,11 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Assertions of tomlj fail for text that it then reports as wrong; members run without assertions. -->
-          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} -XX:+UseSerialGC -da:org.tomlj...</argLine>
+          <argLine>${raftkms.jvm.args} ${raftkms.test.compiler} ${raftkms.test.coverage} -XX:+UseSerialGC -da:org.tomlj...</argLine>
           <!-- Members in tests mostly wait for each other: two classes at a time, each in a process of its own. With
                more than there are processors, elections miss their time. -->
           <forkCount>2</forkCount>
-          <!-- Cases that start members in one process for longer: .ci/lifecycle runs them. -->
+          <!-- Cases that start members in one process for longer: chaos-tests/suites/lifecycle runs them. -->
           <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <!-- A test that hangs ends the build, and does not hold it. -->
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
@@ -488,7 +491,7 @@
 
   <profiles>
     <profile>
-      <!-- .ci/lifecycle: only the tests of that room in chaos-tests, which has the other half of this profile. -->
+      <!-- chaos-tests/suites/lifecycle: only the tests of that room in chaos-tests, which has the other half of this profile. -->
       <id>lifecycle</id>
       <build>
         <plugins>
@@ -503,7 +506,7 @@
       </build>
     </profile>
     <profile>
-      <!-- .ci/chaos: likewise. -->
+      <!-- chaos-tests/suites/chaos: likewise. -->
       <id>chaos</id>
       <build>
         <plugins>
@@ -577,6 +580,56 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- chaos-tests/suites/coverage: the unit tests of all modules record into one file, so a test counts for every module whose code it runs. -->
+      <id>coverage</id>
+      <properties>
+        <raftkms.test.coverage>@{jacoco.agent}</raftkms.test.coverage>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <executions>
+              <execution>
+                <id>agent</id>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+                <configuration>
+                  <propertyName>jacoco.agent</propertyName>
+                  <destFile>${maven.multiModuleProjectDirectory}/target/coverage/jacoco.exec</destFile>
+                  <includes>
+                    <include>io.raftkms.*</include>
+                  </includes>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <!-- JaCoCo's command line writes the report. The plugin's report-aggregate would need a module that lists all others. -->
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>coverage-report-tool</id>
+                <phase>initialize</phase>
+                <goals>
+                  <goal>copy</goal>
+                </goals>
+                <configuration>
+                  <artifact>org.jacoco:org.jacoco.cli:${jacoco.version}:jar:nodeps</artifact>
+                  <outputDirectory>${maven.multiModuleProjectDirectory}/target/coverage</outputDirectory>
+                  <stripVersion>true</stripVersion>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>
