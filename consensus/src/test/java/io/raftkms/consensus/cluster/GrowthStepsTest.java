@@ -7,7 +7,7 @@ import java.util.function.LongToDoubleFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that chaos-tests/growth fails when it should. */
+/** Checks that chaos-tests/benchmarks/growth fails when it should. */
 class GrowthStepsTest {
     private static final long FULL = 200_000;
 

@@ -30,9 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends reservations through Raft with the production settings and three members in this JVM, for chaos-tests/growth.
- * System properties set the number of reservations and of chains. After each tenth of the run all members stop at once
- * and start again. Prints the size of their files and the time that the start took, and fails if either grows.
+ * Sends reservations through Raft with the production settings and three members in this JVM, for
+ * chaos-tests/benchmarks/growth. System properties set the number of reservations and of chains. After each tenth of
+ * the run all members stop at once and start again. Prints the size of their files and the time that the start took,
+ * and fails if either grows.
  */
 class RaftGrowth {
     private static final int ENTRIES = Integer.getInteger("raftkms.growth.entries", 10_000);

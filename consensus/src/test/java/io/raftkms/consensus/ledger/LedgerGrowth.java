@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /**
- * Applies reservations to the ledger alone, as log entries, for chaos-tests/growth. System properties set the number of
- * reservations and of chains. Prints a line after each tenth of the run. Fails if the size of the snapshot, the heap or
- * the time to read a snapshot grows after the first tenth.
+ * Applies reservations to the ledger alone, as log entries, for chaos-tests/benchmarks/growth. System properties set
+ * the number of reservations and of chains. Prints a line after each tenth of the run. Fails if the size of the
+ * snapshot, the heap or the time to read a snapshot grows after the first tenth.
  */
 class LedgerGrowth {
     /** Measures processor time, because other load on the machine must not affect the comparison between the tenths. */

@@ -6,8 +6,8 @@ import java.util.Map;
 
 /**
  * No input may crash a decoder, or cost more than a second or four mebibytes. In every build, each method runs with the
- * inputs in {@code DecodersFuzzTestInputs/METHOD} among the test resources. {@code chaos-tests/fuzz} searches for more
- * inputs, guided by the code that they reach (Jazzer). There is one method for each of {@link Decoders}.
+ * inputs in {@code DecodersFuzzTestInputs/METHOD} among the test resources. {@code chaos-tests/suites/fuzz} searches
+ * for more inputs, guided by the code that they reach (Jazzer). There is one method for each of {@link Decoders}.
  */
 class DecodersFuzzTest {
     private final Map<String, Decoder> decoders = new HashMap<>();

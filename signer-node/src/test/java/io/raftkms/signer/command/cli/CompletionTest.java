@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 import picocli.AutoComplete;
 
-/** The distribution contains a completion script for shells, which deploy/dist/Completion.java writes in this way. */
+/**
+ * The distribution contains a completion script for shells, which deploy/build/dist/Completion.java writes in this way.
+ */
 class CompletionTest {
     @Test
     void shellCompletesCommandsAndOptions() {

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What {@code cluster init} writes for the hosts, and what install.sh decides from their answers. A script plays ssh
- * here; {@code .ci/hosts} has real hosts.
+ * here; {@code chaos-tests/suites/hosts} has real hosts.
  */
 @EnabledOnOs(OS.LINUX)
 class HostScriptsTest {

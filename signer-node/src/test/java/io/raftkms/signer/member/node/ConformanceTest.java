@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The conformance list, with short limits, against a real member. {@code .ci/conformance} runs the whole list with a
- * cluster of processes.
+ * The conformance list, with short limits, against a real member. {@code chaos-tests/suites/conformance} runs the whole
+ * list with a cluster of processes.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ConformanceTest {
