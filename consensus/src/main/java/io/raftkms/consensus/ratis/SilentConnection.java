@@ -1,5 +1,6 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.consensus.Cable;
 import io.raftkms.consensus.Silence;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
@@ -15,13 +16,12 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.apache.ratis.util.NettyUtils;
 
 /**
- * Makes a connection to one of this member's ports follow its {@link Silence}. It sits below TLS, so it holds for every
- * call, handshake and ping. During a silence it drops all bytes in both directions and does not close. A connection
- * that has lost a byte carries none again, and is closed when the silence ends.
+ * Puts a {@link Cable} into each connection to one of this member's ports, for Ratis' copy of Netty. It sits below TLS, so
+ * a silence holds for every call, handshake and ping.
  */
 public final class SilentConnection extends ChannelDuplexHandler {
     private final Silence silence;
-    private boolean broken;
+    private Cable cable;
 
     SilentConnection(Silence silence) {
         this.silence = silence;
@@ -45,8 +45,13 @@ public final class SilentConnection extends ChannelDuplexHandler {
     }
 
     @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        cable = new Cable(silence, context::close);
+    }
+
+    @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-        if (loses(context)) {
+        if (cable.loses()) {
             ReferenceCountUtil.release(bytes);
         } else {
             context.fireChannelRead(bytes);
@@ -55,7 +60,7 @@ public final class SilentConnection extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object bytes, ChannelPromise written) {
-        if (loses(context)) {
+        if (cable.loses()) {
             ReferenceCountUtil.release(bytes);
             written.trySuccess();
         } else {
@@ -65,14 +70,6 @@ public final class SilentConnection extends ChannelDuplexHandler {
 
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise closed) {
-        silence.afterwards(() -> context.close(closed));
-    }
-
-    private boolean loses(ChannelHandlerContext context) {
-        if (!broken && silence.isOn()) {
-            broken = true;
-            silence.afterwards(context::close);
-        }
-        return broken;
+        cable.whenPlugged(() -> context.close(closed));
     }
 }

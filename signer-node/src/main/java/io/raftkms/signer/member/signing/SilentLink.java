@@ -11,21 +11,16 @@ import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.util.ReferenceCountUtil;
+import io.raftkms.consensus.Cable;
 import io.raftkms.consensus.Silence;
 import java.net.SocketAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 
-/**
- * Makes a link's connection follow the member's {@link Silence}. During a silence it drops all bytes in both
- * directions, and neither connects nor closes, so the node has to wait for its own deadline. A connection that has lost
- * a byte carries none again, and is closed when the silence ends.
- *
- * <p>The ports of a member have a twin of this class, because Ratis brings its own copy of Netty.
- */
+/** Puts a {@link Cable} into the connection of each link. */
 final class SilentLink extends ChannelDuplexHandler {
     private final Silence silence;
-    private boolean broken;
+    private Cable cable;
 
     SilentLink(Silence silence) {
         this.silence = silence;
@@ -48,13 +43,18 @@ final class SilentLink extends ChannelDuplexHandler {
     }
 
     @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        cable = new Cable(silence, context::close);
+    }
+
+    @Override
     public void connect(ChannelHandlerContext context, SocketAddress to, SocketAddress from, ChannelPromise connected) {
-        silence.afterwards(() -> context.connect(to, from, connected));
+        cable.whenPlugged(() -> context.connect(to, from, connected));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object bytes) {
-        if (loses(context)) {
+        if (cable.loses()) {
             ReferenceCountUtil.release(bytes);
         } else {
             context.fireChannelRead(bytes);
@@ -63,7 +63,7 @@ final class SilentLink extends ChannelDuplexHandler {
 
     @Override
     public void write(ChannelHandlerContext context, Object bytes, ChannelPromise written) {
-        if (loses(context)) {
+        if (cable.loses()) {
             ReferenceCountUtil.release(bytes);
             written.trySuccess();
         } else {
@@ -73,14 +73,6 @@ final class SilentLink extends ChannelDuplexHandler {
 
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise closed) {
-        silence.afterwards(() -> context.close(closed));
-    }
-
-    private boolean loses(ChannelHandlerContext context) {
-        if (!broken && silence.isOn()) {
-            broken = true;
-            silence.afterwards(context::close);
-        }
-        return broken;
+        cable.whenPlugged(() -> context.close(closed));
     }
 }
