@@ -3,6 +3,7 @@ package io.raftkms.signer.command.rpc;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.rpc.ChainRpc;
 import io.raftkms.signer.common.rpc.ConsensusState;
+import io.raftkms.signer.common.rpc.HaltRule;
 import io.raftkms.signer.common.rpc.NodeStatus;
 import io.raftkms.signer.common.rpc.ValidatorSet;
 import java.io.IOException;
@@ -24,11 +25,9 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     private static final Duration BETWEEN_READS = Duration.ofMillis(250);
     private static final Duration SHORTEST_WATCH = Duration.ofSeconds(2);
     private static final Duration LONGEST_WATCH = Duration.ofSeconds(30);
-    /** A header's time is about one block older than the block, and a round that fails takes another few. */
-    private static final int INTERVALS_UNTIL_HALTED = 5;
 
     /**
-     * Waits for the next block. The chain is halted if the newest block is much older than usual, and none comes while this
+     * Waits for the next block, and applies the {@link HaltRule}. The chain is halted if the newest block is much older than usual, and none comes while this
      * call watches: the age alone would depend on this host's clock.
      *
      * @return empty if a block came, if the chain has no block yet, or if it only waits for a transaction
@@ -39,8 +38,7 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
             return Optional.empty();
         }
         Duration interval = interval(chain, newest);
-        Duration left =
-                interval.multipliedBy(INTERVALS_UNTIL_HALTED).minus(Duration.between(newest.time(), clock.instant()));
+        Duration left = HaltRule.overdueAfter(interval).minus(Duration.between(newest.time(), clock.instant()));
         long watch = Math.min(
                 LONGEST_WATCH.toMillis(), Math.max(SHORTEST_WATCH.plus(interval).toMillis(), left.toMillis()));
         for (long watched = 0; watched < watch; watched += BETWEEN_READS.toMillis()) {
@@ -49,10 +47,11 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
             }
             TimeUnit.MILLISECONDS.sleep(BETWEEN_READS.toMillis());
         }
-        ConsensusState votes = votesAbove(chain, newest.height());
-        return votes.isIdle() || votes.height() > newest.height() + 1
+        ValidatorSet validators = chain.validators();
+        ConsensusState votes = votesAbove(chain, validators, newest.height());
+        return HaltRule.explainsQuiet(votes, newest.height())
                 ? Optional.empty()
-                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, chain.validators(), votes));
+                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, validators, votes));
     }
 
     /**
@@ -62,7 +61,12 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
      * @throws IOException also if the answer is from a node that does not have that block
      */
     public static ConsensusState votesAbove(ChainRpc chain, long newest) throws IOException, InterruptedException {
-        ConsensusState votes = chain.consensusState();
+        return votesAbove(chain, chain.validators(), newest);
+    }
+
+    private static ConsensusState votesAbove(ChainRpc chain, ValidatorSet validators, long newest)
+            throws IOException, InterruptedException {
+        ConsensusState votes = chain.consensusState(validators);
         if (votes.height() <= newest) {
             throw new IOException("node " + chain + ": it is deciding height " + votes.height()
                     + ", although the chain has block " + newest);

@@ -123,13 +123,8 @@ public final class ChainRpc {
         return fromAny(node -> node.validators(commit));
     }
 
-    /** The height that the chain is deciding, and the votes that a current node has for it. Takes four calls or more. */
-    public ConsensusState consensusState() throws IOException, InterruptedException {
-        return consensusState(validators());
-    }
-
     /**
-     * The same in one call.
+     * The height that the chain is deciding, and the votes that a current node has for it.
      *
      * @param newest the validators of the newest block
      */

@@ -34,4 +34,9 @@ public record ValidatorSet(long height, Map<String, Long> powers) {
     public double share(Collection<String> addresses) {
         return (double) power(addresses) / totalPower();
     }
+
+    /** Whether these validators have a third of the voting power or more, so that no round ends without their votes. */
+    public boolean needs(Collection<String> addresses) {
+        return share(addresses) >= 1.0 / 3;
+    }
 }

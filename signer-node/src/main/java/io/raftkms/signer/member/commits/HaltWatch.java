@@ -2,6 +2,7 @@ package io.raftkms.signer.member.commits;
 
 import io.raftkms.signer.common.rpc.ChainRpc;
 import io.raftkms.signer.common.rpc.ConsensusState;
+import io.raftkms.signer.common.rpc.HaltRule;
 import io.raftkms.signer.common.rpc.NodeStatus;
 import io.raftkms.signer.common.rpc.ValidatorSet;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * Judges whether a chain is halted. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
+ * Applies the {@link HaltRule} for the status. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
  * of the chain's usual block intervals, but between 10 seconds and 2 minutes. Only time that this member has watched
  * counts, so a wrong clock cannot show a halt.
  *
@@ -33,7 +34,6 @@ import java.util.function.LongSupplier;
 final class HaltWatch {
     static final Duration LEAST_PATIENCE = Duration.ofSeconds(10);
     private static final Duration MOST_PATIENCE = Duration.ofMinutes(2);
-    private static final int PATIENCE_INTERVALS = 5;
 
     private static final Duration ASKS_EVERY = Duration.ofSeconds(5);
     private static final int FEWEST_INTERVALS = 5;
@@ -151,7 +151,7 @@ final class HaltWatch {
         }
         readHeadersBelow(height);
         Optional<ConsensusState> state = validators.isPresent() ? consensusState(validators.get()) : Optional.empty();
-        if (state.filter(now -> now.isIdle() || now.height() - 1 > height).isPresent()) {
+        if (state.filter(now -> HaltRule.explainsQuiet(now, height)).isPresent()) {
             beginQuiet(Progress.RUNNING);
             return;
         }
@@ -198,11 +198,11 @@ final class HaltWatch {
         Duration usual = usual();
         return intervals.size() >= FEWEST_INTERVALS
                 && intervals.get(intervals.size() - 1).compareTo(usual.multipliedBy(REGULAR)) <= 0
-                && hasPassed(quietSince, usual.multipliedBy(PATIENCE_INTERVALS));
+                && hasPassed(quietSince, HaltRule.overdueAfter(usual));
     }
 
     private Duration patience() {
-        return between(LEAST_PATIENCE, usual().multipliedBy(PATIENCE_INTERVALS), MOST_PATIENCE);
+        return between(LEAST_PATIENCE, HaltRule.overdueAfter(usual()), MOST_PATIENCE);
     }
 
     /** The median, so that an earlier halt does not count. */

@@ -73,7 +73,7 @@ class ChainRpcTest {
         assertThat(rpc.commit(99).signers()).doesNotContain(OWN);
         assertThat(rpc.status().height()).isEqualTo(100);
         assertThat(rpc.validators().share(List.of(OWN))).isEqualTo(0.1);
-        assertThat(rpc.consensusState().height()).isEqualTo(101);
+        assertThat(rpc.consensusState(rpc.validators()).height()).isEqualTo(101);
         assertThat(rpc.failures()).singleElement().asString().endsWith("on chain \"chain-2\", not chain-1");
     }
 
@@ -157,7 +157,7 @@ class ChainRpcTest {
         first.hasVote(OWN, 101, 0, Step.PRECOMMIT);
         first.hasVote(FakeNode.OTHER, 101, 1, Step.PREVOTE);
 
-        ConsensusState state = rpc.consensusState();
+        ConsensusState state = rpc.consensusState(rpc.validators());
 
         assertThat(state.round()).isEqualTo(12);
         assertThat(state.votesOf(OWN))
