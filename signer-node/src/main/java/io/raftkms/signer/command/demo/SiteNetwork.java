@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -25,6 +26,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Many kernels have no netem, and Java cannot set up a TUN device. So each site has a VXLAN device that sends its frames by
  * UDP to this process, which passes them on half a round trip later.
+ *
+ * <p>{@code bench} uses this network, and so do the benchmarks {@code distances} and {@code outages} of chaos-tests.
  */
 public final class SiteNetwork implements AutoCloseable {
     private static final int DEVICE_PORT = 4789;
@@ -45,8 +48,18 @@ public final class SiteNetwork implements AutoCloseable {
     private static final int TCP = 6;
     private static final byte BROADCAST = (byte) 0xff;
 
+    /** The ways between the sites. They may change at any time, and are asked for each packet. */
+    @FunctionalInterface
+    public interface Distances {
+        /** A packet on this way takes half of the result. Empty if the way is cut: its packets are lost without notice. */
+        Optional<Duration> roundTrip(int from, int to);
+    }
+
+    /** A datagram on its way to a site. */
+    record Delivery(byte[] datagram, Duration delay) {}
+
     private final int sites;
-    private final long delayNanos;
+    private final Distances distances;
     /** For each site but the first, a process that keeps its namespace alive until this process closes its input, or ends. */
     private final List<Process> keepers = new ArrayList<>();
     /** One thread, so that frames keep their order. */
@@ -55,9 +68,9 @@ public final class SiteNetwork implements AutoCloseable {
 
     private final DatagramSocket relay;
 
-    private SiteNetwork(int sites, Duration roundTrip) throws IOException {
+    private SiteNetwork(int sites, Distances distances) throws IOException {
         this.sites = sites;
-        this.delayNanos = roundTrip.toNanos() / 2;
+        this.distances = distances;
         this.relay = new DatagramSocket(RELAY_PORT);
     }
 
@@ -94,14 +107,13 @@ public final class SiteNetwork implements AutoCloseable {
     /**
      * Makes the sites, which are numbered from 0.
      *
-     * @param roundTrip between any two sites
      * @throws IOException also if this process is not {@linkplain #isInNewNamespace in a new namespace}
      */
-    static SiteNetwork open(int sites, Duration roundTrip) throws IOException, InterruptedException {
+    public static SiteNetwork open(int sites, Distances distances) throws IOException, InterruptedException {
         if (!isInNewNamespace()) {
             throw new IOException("the network of this process is in use; sites need a new network namespace");
         }
-        SiteNetwork network = new SiteNetwork(sites, roundTrip);
+        SiteNetwork network = new SiteNetwork(sites, distances);
         try {
             network.relay.setReceiveBufferSize(RELAY_BUFFER_BYTES);
             for (int site = 0; site < sites; site++) {
@@ -119,11 +131,14 @@ public final class SiteNetwork implements AutoCloseable {
         return "10.79.0." + (site + 1);
     }
 
+    /** The id of a process that is in the network namespace of a site. */
+    public long processIn(int site) {
+        return site == 0 ? ProcessHandle.current().pid() : keepers.get(site - 1).pid();
+    }
+
     /** The words before a command that make it run in a site. */
     List<String> enter(int site) {
-        return site == 0
-                ? List.of()
-                : List.of("nsenter", "--net=/proc/" + keepers.get(site - 1).pid() + "/ns/net");
+        return site == 0 ? List.of() : List.of("nsenter", "--net=/proc/" + processIn(site) + "/ns/net");
     }
 
     /** A device keeps its UDP socket in the namespace where it was made. */
@@ -148,8 +163,9 @@ public final class SiteNetwork implements AutoCloseable {
 
     /** The site's number from 1 is both the last byte of the hardware address and the VXLAN id. */
     private static String device(int site) {
-        return "ip link add name site" + site + " address 02:00:00:00:00:0" + (site + 1)
-                + " gso_max_segs 1 type vxlan id " + (site + 1) + " dstport " + DEVICE_PORT + " nolearning";
+        return "ip link add name site" + site + " address 02:00:00:00:00:"
+                + HexFormat.of().toHexDigits((byte) (site + 1)) + " gso_max_segs 1 type vxlan id " + (site + 1)
+                + " dstport " + DEVICE_PORT + " nolearning";
     }
 
     /** Returns the output of a command, whose words are separated by spaces. */
@@ -170,15 +186,18 @@ public final class SiteNetwork implements AutoCloseable {
             while (true) {
                 DatagramPacket received = new DatagramPacket(buffer, buffer.length);
                 relay.receive(received);
-                for (byte[] onwards : forward(Arrays.copyOf(buffer, received.getLength()), sites)) {
-                    DatagramPacket packet =
-                            new DatagramPacket(onwards, onwards.length, InetAddress.getLoopbackAddress(), DEVICE_PORT);
+                for (Delivery onwards : forward(Arrays.copyOf(buffer, received.getLength()), sites, distances)) {
+                    DatagramPacket packet = new DatagramPacket(
+                            onwards.datagram(),
+                            onwards.datagram().length,
+                            InetAddress.getLoopbackAddress(),
+                            DEVICE_PORT);
                     var unused = delivery.schedule(
                             () -> {
                                 relay.send(packet);
                                 return null;
                             },
-                            delayNanos,
+                            onwards.delay().toNanos(),
                             TimeUnit.NANOSECONDS);
                 }
             }
@@ -187,16 +206,26 @@ public final class SiteNetwork implements AutoCloseable {
         }
     }
 
-    /** What a datagram from one site becomes: one for each other site that its frame is addressed to. */
-    static List<byte[]> forward(byte[] datagram, int sites) {
-        List<byte[]> onwards = new ArrayList<>();
-        completeChecksum(ByteBuffer.wrap(datagram));
+    /**
+     * What a datagram from one site becomes: one for each other site that its frame is addressed to. Only IPv4 is delayed or
+     * lost. Without answers to ARP a sender would be told that the host is unreachable, which a distant failure does not do.
+     */
+    static List<Delivery> forward(byte[] datagram, int sites, Distances distances) {
+        List<Delivery> onwards = new ArrayList<>();
+        ByteBuffer fields = ByteBuffer.wrap(datagram);
+        boolean isIp = fields.getChar(ETHER_TYPE) == IPV4;
+        if (isIp && fields.get(IP + 9) == TCP) {
+            completeChecksum(fields);
+        }
+        int sender = datagram[VNI_LAST_BYTE];
         byte destination = datagram[DESTINATION_LAST_BYTE];
         for (int id = 1; id <= sites; id++) {
-            if (id != datagram[VNI_LAST_BYTE] && (destination == id || destination == BROADCAST)) {
+            if (id != sender && (destination == id || destination == BROADCAST)) {
                 byte[] copy = datagram.clone();
                 copy[VNI_LAST_BYTE] = (byte) id;
-                onwards.add(copy);
+                Optional<Duration> roundTrip =
+                        isIp ? distances.roundTrip(sender - 1, id - 1) : Optional.of(Duration.ZERO);
+                roundTrip.ifPresent(time -> onwards.add(new Delivery(copy, Duration.ofNanos(time.toNanos() / 2))));
             }
         }
         return onwards;
@@ -204,9 +233,6 @@ public final class SiteNetwork implements AutoCloseable {
 
     /** The sender leaves the checksum of TCP (RFC 9293, 3.1) to a network card, and on loopback there is none. */
     private static void completeChecksum(ByteBuffer datagram) {
-        if (datagram.getChar(ETHER_TYPE) != IPV4 || datagram.get(IP + 9) != TCP) {
-            return;
-        }
         int segment = IP + 4 * (datagram.get(IP) & 0x0f);
         int end = IP + datagram.getChar(IP + 2);
         int checksum = segment + 16;

@@ -39,6 +39,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -95,7 +96,7 @@ public final class SitesRun {
         List<String> members = DemoCluster.NAMES.stream()
                 .map(name -> name + "=" + SiteNetwork.address(DemoCluster.NAMES.indexOf(name)))
                 .toList();
-        try (SiteNetwork network = SiteNetwork.open(members.size(), roundTrip);
+        try (SiteNetwork network = SiteNetwork.open(members.size(), (from, to) -> Optional.of(roundTrip));
                 SimulatedValidator validator = new SimulatedValidator(node, first, random, clock)) {
             int port = ((InetSocketAddress) validator.listen(Duration.ZERO)).getPort();
             try (DemoCluster cluster =

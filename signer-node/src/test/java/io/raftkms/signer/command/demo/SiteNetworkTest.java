@@ -2,18 +2,41 @@ package io.raftkms.signer.command.demo;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.signer.command.demo.SiteNetwork.Delivery;
+import io.raftkms.signer.command.demo.SiteNetwork.Distances;
+import java.time.Duration;
 import java.util.HexFormat;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SiteNetworkTest {
+    private static final Distances FAR = (from, to) -> Optional.of(Duration.ofMillis(40));
+
     @Test
-    void aSegmentReachesOnlyItsSiteAndGetsItsChecksum() {
-        assertThat(SiteNetwork.forward(segment("01", "14b8"), 3)).containsExactly(segment("03", "70bb"));
+    void aSegmentReachesOnlyItsSiteAfterHalfARoundTripAndGetsItsChecksum() {
+        assertThat(SiteNetwork.forward(segment("01", "14b8"), 3, FAR))
+                .singleElement()
+                .satisfies(delivery -> {
+                    assertThat(delivery.datagram()).isEqualTo(segment("03", "70bb"));
+                    assertThat(delivery.delay()).isEqualTo(Duration.ofMillis(20));
+                });
     }
 
     @Test
-    void aBroadcastReachesEveryOtherSite() {
-        assertThat(SiteNetwork.forward(arp("02"), 3)).containsExactly(arp("01"), arp("03"));
+    void aCutLosesSegmentsOnlyInItsDirection() {
+        assertThat(SiteNetwork.forward(segment("01", "14b8"), 3, cut(0, 2))).isEmpty();
+        assertThat(SiteNetwork.forward(segment("01", "14b8"), 3, cut(2, 0))).hasSize(1);
+    }
+
+    @Test
+    void arpReachesEveryOtherSiteDespiteACut() {
+        assertThat(SiteNetwork.forward(arp("02"), 3, cut(1, 0)))
+                .map(Delivery::datagram)
+                .containsExactly(arp("01"), arp("03"));
+    }
+
+    private static Distances cut(int sender, int receiver) {
+        return (from, to) -> from == sender && to == receiver ? Optional.empty() : FAR.roundTrip(from, to);
     }
 
     /** Three bytes by TCP from the first site to the third. */
