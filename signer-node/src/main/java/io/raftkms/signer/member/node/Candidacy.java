@@ -3,16 +3,12 @@ package io.raftkms.signer.member.node;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.memory.DataDirectory.DrainMark;
-import io.raftkms.signer.member.admin.LeadershipCommands.DrainSwitch;
 import io.raftkms.signer.member.admin.Successors;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -34,12 +30,11 @@ import org.slf4j.LoggerFactory;
  * <tr><td>otherwise</td><td>no</td></tr>
  * </table>
  *
- * <p>A member that leads against a reason transfers leadership as soon as another one is up to date and signs with as
- * many keys. This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are
- * in doubt never gets as far as Raft.
+ * <p>This only concerns who asks for votes. Who gets them is decided by the logs, and a member whose files are in doubt
+ * never gets as far as Raft. {@link LeadershipPolicy} says what a member does that leads against a reason.
  *
- * <p>Nothing is signed while a witness leads, or while it alone has the newest entries. So it hurries: after the first
- * leader it stands when none was heard for half the leaderless limit, and it hands over at the first chance.
+ * <p>Nothing is signed while a witness alone has the newest entries. So it hurries: after the first leader it stands when
+ * none was heard for half the leaderless limit.
  */
 final class Candidacy {
     enum Reason {
@@ -59,7 +54,6 @@ final class Candidacy {
         }
     }
 
-    static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
     /** Other members are asked at every fourth look. */
     private static final int CHECKS_PER_QUESTION = 4;
 
@@ -70,7 +64,6 @@ final class Candidacy {
 
     private final ClusterMember member;
     private final Successors successors;
-    private final LeadershipTransfer transfer;
     private final Duration leaderless;
     private final LongSupplier nanoTime;
     private final CompletableFuture<Void> firstLeader;
@@ -80,27 +73,20 @@ final class Candidacy {
     private boolean needed;
     private long raftSinceNanos;
     private int checks;
-    private Optional<MemberId> next = Optional.empty();
     private volatile String whyLeader;
 
     /** @param leaderless once no leader was heard for this long, the cluster counts as leaderless */
-    Candidacy(
-            ClusterMember member,
-            Successors successors,
-            LeadershipTransfer transfer,
-            Duration leaderless,
-            LongSupplier nanoTime) {
+    Candidacy(ClusterMember member, Successors successors, Duration leaderless, LongSupplier nanoTime) {
         this.member = member;
         this.successors = successors;
-        this.transfer = transfer;
         this.leaderless = leaderless;
         this.nanoTime = nanoTime;
         this.firstLeader = member.firstLeaderCommit();
         this.raftSinceNanos = nanoTime.getAsLong();
     }
 
-    void start(ScheduledExecutorService scheduler) {
-        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the check of who should lead", this::check);
+    synchronized Set<Reason> against() {
+        return EnumSet.copyOf(against);
     }
 
     synchronized boolean hasReason(Reason reason) {
@@ -137,7 +123,8 @@ final class Candidacy {
         return runs.compareTo(limit) >= 0 && member.sinceLeaderHeard().compareTo(limit) >= 0;
     }
 
-    private void check() {
+    /** Called at each tick of {@link LeadershipLoop}. */
+    void check() {
         Leadership leadership = member.leadership();
         boolean ask;
         synchronized (this) {
@@ -145,29 +132,14 @@ final class Candidacy {
                 raftSinceNanos = nanoTime.getAsLong();
             }
             if (against.isEmpty() || leadership.role() != Leadership.Role.LEADER) {
-                next = Optional.empty();
                 whyLeader = null;
             }
             decide();
             ask = !against.isEmpty() && leadership.leader().isPresent() && checks++ % CHECKS_PER_QUESTION == 0;
         }
-        if (hasReason(Reason.WITNESS)) {
-            if (leadership.ready()) {
-                successors.ofWitness().thenAccept(this::handOn);
-            }
-        } else if (ask && leadership.role() != Leadership.Role.LEADER) {
+        if (ask && leadership.role() != Leadership.Role.LEADER && !hasReason(Reason.WITNESS)) {
             successors.leaderLacksKeysOfThisMember().thenAccept(this::isNeeded);
-        } else if (ask && leadership.ready() && handsOn()) {
-            successors.withAsManyKeys().thenAccept(this::handOn);
         }
-    }
-
-    /**
-     * Whether this class finds the next leader. {@link KeyWatch} transfers leadership to the member with more keys, not
-     * to any that has as many, and {@link PeerPortWatch} only from time to time.
-     */
-    private synchronized boolean handsOn() {
-        return !against.contains(Reason.KEYS) && !against.equals(EnumSet.of(Reason.NOT_CALLED));
     }
 
     private synchronized void isNeeded(boolean now) {
@@ -193,29 +165,15 @@ final class Candidacy {
         }
     }
 
-    /**
-     * Transfers leadership to a better member, if the last question had the same answer. A member that is being drained
-     * transfers leadership itself, and this must not come in between.
-     */
-    private void handOn(Optional<MemberId> found) {
-        Optional<MemberId> ready = found.filter(successors::isUpToDate);
-        boolean twice;
-        synchronized (this) {
-            if (against.isEmpty() || member.leadership().role() != Leadership.Role.LEADER) {
-                return;
-            }
-            twice = ready.isPresent() && (ready.equals(next) || against.contains(Reason.WITNESS));
-            next = ready;
-            tell("it was elected although " + reasons() + "; "
-                    + found.map(better -> better.name() + " takes over as soon as it is up to date")
-                            .orElse("no other member that answers could lead and signs with as many keys"));
+    /** @param successor who could take over, by the last answers of the other members */
+    synchronized void explainLeading(Optional<MemberId> successor) {
+        if (against.isEmpty() || member.leadership().role() != Leadership.Role.LEADER) {
+            return;
         }
-        if (twice) {
-            transfer.to(ready.get());
-        }
-    }
-
-    private void tell(String why) {
+        String why = "it was elected although " + reasons() + "; "
+                + successor
+                        .map(better -> better.name() + " takes over as soon as it is up to date")
+                        .orElse("no other member that answers could lead and signs with as many keys");
         if (!why.equals(whyLeader)) {
             whyLeader = why;
             LOG.warn("this member leads: {}", why);
@@ -224,36 +182,5 @@ final class Candidacy {
 
     private String reasons() {
         return against.stream().map(reason -> reason.text).collect(Collectors.joining(", and "));
-    }
-
-    /** Keeps a drained member out of elections, also after a restart. */
-    static final class Drain implements DrainSwitch {
-        private final DrainMark mark;
-        private final Candidacy candidacy;
-
-        Drain(DrainMark mark, Candidacy candidacy) {
-            this.mark = mark;
-            this.candidacy = candidacy;
-            candidacy.setReason(Reason.DRAINED, mark.isSet());
-            if (mark.isSet()) {
-                LOG.warn("this member is drained: it does not stand for election until `raftkms cluster undrain`");
-            }
-        }
-
-        @Override
-        public boolean drained() {
-            return mark.isSet();
-        }
-
-        @Override
-        public synchronized void turn(boolean drained) throws IOException {
-            if (drained) {
-                mark.set();
-            } else {
-                mark.clear();
-            }
-            candidacy.setReason(Reason.DRAINED, drained);
-            LOG.info("this member is {}", drained ? "drained" : "no longer drained");
-        }
     }
 }

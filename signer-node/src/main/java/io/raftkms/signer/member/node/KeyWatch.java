@@ -15,17 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps leadership on a member whose keys work.
+ * Tests this member's keys, and reports whether another member signs with more of them.
  *
  * <table>
  * <caption>What a member does that cannot sign with every enrolled key</caption>
  * <tr><td>another member signs with more of them</td><td>{@link Candidacy} decides when it stands for election; as leader,
- *     it transfers leadership to that member, even if that member should not lead for another reason</td></tr>
+ *     it follows row 1 of {@link LeadershipPolicy}</td></tr>
  * <tr><td>no member that answers signs with more</td><td>leads like any other member, and signs with the keys that it
  *     has; if other members have the rest, nothing is signed with those, and an alarm names their chains</td></tr>
  * </table>
@@ -47,7 +48,7 @@ final class KeyWatch {
     private final Candidacy candidacy;
     private final Supplier<Map<KeyId, VerifiedKey>> configured;
     private final Successors successors;
-    private final LeadershipTransfer transfer;
+    private final Consumer<MemberId> moreKeys;
 
     private final AtomicBoolean asking = new AtomicBoolean();
     private String trouble = "";
@@ -59,18 +60,19 @@ final class KeyWatch {
     /**
      * @param candidacy receives whether the keys speak against leading
      * @param configured keys of this member's configuration; a reload changes them
+     * @param moreKeys receives the member that signs with more keys, after each comparison while this member leads
      */
     KeyWatch(
             ClusterMember member,
             Candidacy candidacy,
             Supplier<Map<KeyId, VerifiedKey>> configured,
             Successors successors,
-            LeadershipTransfer transfer) {
+            Consumer<MemberId> moreKeys) {
         this.member = member;
         this.candidacy = candidacy;
         this.configured = configured;
         this.successors = successors;
-        this.transfer = transfer;
+        this.moreKeys = moreKeys;
     }
 
     void start(ScheduledExecutorService scheduler) {
@@ -86,7 +88,7 @@ final class KeyWatch {
     private void check() {
         Map<KeyId, VerifiedKey> keys = configured.get();
         keys.values().stream().distinct().filter(VerifiedKey::isTestDue).forEach(health -> health.selfTest(SELF_TEST));
-        judge(trouble(keys).orElse(""));
+        judge(firstTrouble(keys).orElse(""));
         if (works() || !leads()) {
             tellUnsigned(List.of());
         }
@@ -95,7 +97,7 @@ final class KeyWatch {
     /** Notices between two checks that a key has failed. */
     private void checkForFailure() {
         if (works()) {
-            trouble(configured.get()).ifPresent(this::judge);
+            firstTrouble(configured.get()).ifPresent(this::judge);
         }
     }
 
@@ -144,7 +146,7 @@ final class KeyWatch {
             return;
         }
         if (better.isPresent()) {
-            transfer.to(better.get());
+            moreKeys.accept(better.get());
         } else if (compared++ % SEARCH_EVERY == 0) {
             successors.keysOnlyOnOthers().thenAccept(this::lacking);
         }
@@ -184,14 +186,25 @@ final class KeyWatch {
         }
     }
 
-    private Optional<String> trouble(Map<KeyId, VerifiedKey> keys) {
+    /**
+     * Why a key should not be used, as a message for operators; empty if it works.
+     *
+     * @param patience as in {@link VerifiedKey#trouble}
+     */
+    static Optional<String> trouble(KeyId key, VerifiedKey health, Duration patience) {
+        return health.trouble(patience)
+                .map(cause ->
+                        MessageCode.KEY_UNUSABLE + " the key of chain " + key.chainId() + " does not sign: " + cause);
+    }
+
+    private Optional<String> firstTrouble(Map<KeyId, VerifiedKey> keys) {
         LedgerState ledger = member.ledger();
         Optional<String> lacking = LackingKey.first(ledger, keys.keySet())
                 .map(failure -> failure.code() + " " + failure.detail() + ": "
                         + failure.toDo().orElse(failure.code().toDo()));
         return lacking.or(() -> ledger.keys().stream()
                 .filter(enrolled -> !enrolled.sealed())
-                .flatMap(enrolled -> MemberKeys.trouble(enrolled.key(), keys.get(enrolled.key()), PATIENCE).stream())
+                .flatMap(enrolled -> trouble(enrolled.key(), keys.get(enrolled.key()), PATIENCE).stream())
                 .findFirst());
     }
 }

@@ -9,7 +9,6 @@ import io.raftkms.signer.common.key.KeyRing;
 import io.raftkms.signer.common.key.KeyStores;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.VerifiedKey;
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.signing.ChainOptions;
 import io.raftkms.signer.member.threshold.ThresholdKeys;
@@ -193,19 +192,8 @@ final class MemberKeys implements ThresholdKeys.OwnKeys, ChainOptions, AutoClose
     /** One sentence for each key that does not sign now. */
     List<String> warnings() {
         return current.byId().entrySet().stream()
-                .flatMap(entry -> trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream())
+                .flatMap(entry -> KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream())
                 .toList();
-    }
-
-    /**
-     * Why a key should not be used, as a message for operators; empty if it works.
-     *
-     * @param patience as in {@link VerifiedKey#trouble}
-     */
-    static Optional<String> trouble(KeyId key, VerifiedKey health, Duration patience) {
-        return health.trouble(patience)
-                .map(cause ->
-                        MessageCode.KEY_UNUSABLE + " the key of chain " + key.chainId() + " does not sign: " + cause);
     }
 
     static boolean usable(VerifiedKey health) {

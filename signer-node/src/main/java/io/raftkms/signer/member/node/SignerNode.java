@@ -132,7 +132,7 @@ public final class SignerNode implements AutoCloseable {
 
     private final ClusterMember member;
     private final Successors successors;
-    private final LeadershipTransfer transfer;
+    private final TransferAttempts transfer;
     private final NodeReload reload;
     private final AtomicBoolean closed = new AtomicBoolean();
     private volatile boolean started;
@@ -247,11 +247,10 @@ public final class SignerNode implements AutoCloseable {
 
         // What speaks against this member as leader.
         successors = new Successors(member, keys::facts);
-        transfer = new LeadershipTransfer(member, System::nanoTime);
-        Candidacy candidacy = new Candidacy(member, successors, transfer, leaderless, System::nanoTime);
+        transfer = new TransferAttempts(member, System::nanoTime);
+        Candidacy candidacy = new Candidacy(member, successors, leaderless, System::nanoTime);
         candidacy.setReason(Candidacy.Reason.CONFIGURED, configuration.neverLeader());
         candidacy.setReason(Candidacy.Reason.WITNESS, configuration.isWitness());
-        candidacy.start(checks);
         DiskWatch disk = new DiskWatch(
                 candidacy,
                 new DataSpace(data)::read,
@@ -260,15 +259,7 @@ public final class SignerNode implements AutoCloseable {
                 member::fsyncUnderWay,
                 System::nanoTime);
         disk.start(checks, ticks);
-        new PeerPortWatch(
-                member,
-                uncalled -> candidacy.setReason(Candidacy.Reason.NOT_CALLED, uncalled),
-                successors,
-                transfer,
-                System::nanoTime,
-                checks);
-        Candidacy.Drain drain = new Candidacy.Drain(new DrainMark(data), candidacy);
-        KeyWatch keyWatch = new KeyWatch(member, candidacy, keys::byId, successors, transfer);
+        Drain drain = new Drain(new DrainMark(data), candidacy);
 
         Membership membership =
                 new Membership(member, settings.members(), Membership.storeFor(configuration), leaderless);
@@ -371,8 +362,15 @@ public final class SignerNode implements AutoCloseable {
         RelayCalls relays = new RelayCalls(
                 member, leaderless, revoked::whyBarred, shown::keys, candidacy::hasNoReason, clock, System::nanoTime);
 
-        LeaderPlacement placement =
-                new LeaderPlacement(member, links::status, origins, successors, transfer, checks, System::nanoTime);
+        // Where leadership should be.
+        LeaderPlacement placement = new LeaderPlacement(member, links::status, origins, System::nanoTime);
+        PeerPortWatch peerPort =
+                new PeerPortWatch(member, uncalled -> candidacy.setReason(Candidacy.Reason.NOT_CALLED, uncalled));
+        LeadershipLoop leadership =
+                new LeadershipLoop(member, candidacy, peerPort, placement, successors, transfer, System::nanoTime);
+        leadership.start(checks);
+        KeyWatch keyWatch = new KeyWatch(member, candidacy, keys::byId, successors, leadership::foundMoreKeys);
+
         CommitWatch commits = new CommitWatch(member, keys::chains, metrics, System::nanoTime);
         ProposalWatch proposals = new ProposalWatch(
                 member,
@@ -538,7 +536,6 @@ public final class SignerNode implements AutoCloseable {
         open.push(raft.silence()::endForGood);
         links.start();
         if (!configuration.isKeyless()) {
-            placement.start();
             new NearestMember(member, links::status, links::yieldToOtherMember).start(checks);
             keyWatch.start(checks);
             PeriodicCheck.start(checks, ThresholdKeys.CHECK_INTERVAL, "the check of shares", shares::check);

@@ -5,8 +5,9 @@
  * <ul>
  *   <li>{@code MemberKeys} and {@code LinkPlan} come from the configuration, and {@code NodeReload} replaces them.
  *   <li>{@code Candidacy} weighs what speaks against this member as leader. It hears that from {@code KeyWatch}, {@code
- *       DiskWatch} and {@code PeerPortWatch}. {@code LeaderPlacement} and {@code NearestMember} bring leadership and links to
- *       where the validator nodes are, and {@code LeadershipTransfer} does what they all ask for.
+ *       DiskWatch} and {@code PeerPortWatch}. {@code LeaderPlacement} reports where the validator nodes are. {@code
+ *       LeadershipPolicy} decides from these facts whether leadership moves, and {@code LeadershipLoop} does it. {@code
+ *       NearestMember} moves links.
  *   <li>{@code Membership}, {@code ClockWatch}, {@code CertificateWatch}, {@code SignedHeightsFile} and {@code
  *       SuspectRequests} notice what operators must know.
  * </ul>

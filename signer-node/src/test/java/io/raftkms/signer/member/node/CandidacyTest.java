@@ -29,12 +29,8 @@ class CandidacyTest {
     private final AtomicLong nanos = new AtomicLong(7);
     private final KeyId key = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private boolean hasKey = true;
-    private final Candidacy candidacy = new Candidacy(
-            member,
-            new Successors(member, () -> List.of(MemberFacts.Key.of(key, hasKey))),
-            new LeadershipTransfer(member, nanos::get),
-            LEADERLESS,
-            nanos::get);
+    private final Successors successors = new Successors(member, () -> List.of(MemberFacts.Key.of(key, hasKey)));
+    private final Candidacy candidacy = new Candidacy(member, successors, LEADERLESS, nanos::get);
 
     @BeforeEach
     void followB() {
@@ -45,7 +41,7 @@ class CandidacyTest {
         answer(FakeMember.B, true, false);
         answer(FakeMember.C, true, false);
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-        candidacy.start(scheduler);
+        LeadershipParts.loop(member, candidacy, successors, nanos::get).start(scheduler);
     }
 
     /** For example, it alone has the newest entries, so that it votes for nobody. */
@@ -124,13 +120,9 @@ class CandidacyTest {
     @Test
     void timeBeforeRaftRunsDoesNotCount() {
         FakeMember fresh = new FakeMember();
-        Candidacy young = new Candidacy(
-                fresh,
-                new Successors(fresh, List::of),
-                new LeadershipTransfer(fresh, nanos::get),
-                LEADERLESS,
-                nanos::get);
-        young.start(scheduler);
+        Successors ofFresh = new Successors(fresh, List::of);
+        Candidacy young = new Candidacy(fresh, ofFresh, LEADERLESS, nanos::get);
+        LeadershipParts.loop(fresh, young, ofFresh, nanos::get).start(scheduler);
         young.setReason(Candidacy.Reason.CONFIGURED, true);
         fresh.heardLeader(Duration.ofHours(1));
         second();
@@ -231,6 +223,52 @@ class CandidacyTest {
                                 + " many keys");
     }
 
+    @Test
+    void leaderAsksNobodyWithoutAReasonAndOnceASecondWithOne() {
+        answer(FakeMember.B, false, false);
+        answer(FakeMember.C, false, false);
+        member.lead(2);
+        for (int i = 0; i < 70; i++) {
+            second();
+        }
+        assertThat(member.statusCalls).isEmpty();
+
+        candidacy.setReason(Candidacy.Reason.DISK_SPEED, true);
+        second();
+        second();
+
+        assertThat(member.statusCalls)
+                .extracting(FakeMember.Call::to)
+                .containsExactly(FakeMember.B, FakeMember.C, FakeMember.B, FakeMember.C);
+    }
+
+    @Test
+    void answerFromAnEarlierLeadershipDoesNotCountAsTheFirstOfTwo() {
+        candidacy.setReason(Candidacy.Reason.DRAINED, true);
+        member.lead(2);
+        second();
+        member.follow(FakeMember.B, 3);
+        second();
+
+        member.lead(4);
+        second();
+        assertThat(member.transfers).isEmpty();
+        second();
+
+        assertThat(member.transfers).hasSize(1);
+    }
+
+    @Test
+    void rowsThatAreDueTogetherAskInTheSameTick() {
+        candidacy.setReason(Candidacy.Reason.DRAINED, true);
+        candidacy.setReason(Candidacy.Reason.NOT_CALLED, true);
+        member.lead(2);
+
+        scheduler.tick();
+
+        assertThat(member.transfers).as("row 4 needs only one answer").hasSize(1);
+    }
+
     private void answer(MemberId of, boolean usable, boolean drained) {
         MemberFacts.Place place = new MemberFacts.Place(drained, 1000, 1, List.of());
         member.answerStatus(
@@ -241,7 +279,8 @@ class CandidacyTest {
 
     /** Four looks, one of which asks the other members. */
     private void second() {
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < LeadershipLoop.TICKS_PER_SECOND; i++) {
+            nanos.addAndGet(LeadershipLoop.TICK.toNanos());
             scheduler.tick();
         }
     }

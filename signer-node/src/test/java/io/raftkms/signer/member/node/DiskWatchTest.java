@@ -35,12 +35,8 @@ class DiskWatchTest {
     private final ManualScheduler scheduler = new ManualScheduler();
     private final KeyId key = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private final AtomicLong nanos = new AtomicLong(7);
-    private final Candidacy candidacy = new Candidacy(
-            member,
-            new Successors(member, () -> List.of(MemberFacts.Key.of(key, true))),
-            new LeadershipTransfer(member, nanos::get),
-            Duration.ofMillis(2500),
-            nanos::get);
+    private final Successors successors = new Successors(member, () -> List.of(MemberFacts.Key.of(key, true)));
+    private final Candidacy candidacy = new Candidacy(member, successors, Duration.ofMillis(2500), nanos::get);
     private final List<Fault> halts = new ArrayList<>();
     private SpaceSource source = () -> PLENTY;
     private Duration underWay = Duration.ZERO;
@@ -49,7 +45,7 @@ class DiskWatchTest {
     void enrol() {
         member.firstLeaderAtWork.complete(null);
         nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-        candidacy.start(scheduler);
+        LeadershipParts.loop(member, candidacy, successors, nanos::get).start(scheduler);
         member.commit(new Command.Enrol(key, new Enrolment.NewChain(1)));
     }
 
@@ -85,6 +81,7 @@ class DiskWatchTest {
 
         see(FULL);
         for (int looks = 0; looks < 8; looks++) {
+            nanos.addAndGet(LeadershipLoop.TICK.toNanos());
             scheduler.tick();
         }
 

@@ -184,13 +184,13 @@ class KeyWatchTest {
         member.transfers.get(0).moved().completeExceptionally(new TransferException("not up to date", null));
         look();
         assertThat(member.transfers).as("nothing is signed during an attempt").hasSize(1);
-        pass(LeadershipTransfer.FIRST_PAUSE);
+        pass(TransferAttempts.FIRST_PAUSE);
         assertThat(member.transfers).hasSize(2);
 
         member.transfers.get(1).moved().completeExceptionally(new TransferException("not up to date", null));
-        pass(LeadershipTransfer.FIRST_PAUSE);
+        pass(TransferAttempts.FIRST_PAUSE);
         assertThat(member.transfers).as("the next pause is longer").hasSize(2);
-        pass(LeadershipTransfer.FIRST_PAUSE);
+        pass(TransferAttempts.FIRST_PAUSE);
         assertThat(member.transfers).hasSize(3);
     }
 
@@ -288,9 +288,10 @@ class KeyWatchTest {
     private void watch() {
         Successors successors =
                 new Successors(member, () -> List.of(MemberFacts.Key.of(keyId, MemberKeys.usable(health))));
-        LeadershipTransfer transfer = new LeadershipTransfer(member, nanos::get);
-        Candidacy candidacy = new Candidacy(member, successors, transfer, Duration.ofSeconds(1), nanos::get);
-        watch = new KeyWatch(member, candidacy, () -> Map.of(keyId, health), successors, transfer);
+        Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get);
+        // The loop's timer does not run: a move for keys must not wait for it.
+        LeadershipLoop loop = LeadershipParts.loop(member, candidacy, successors, nanos::get);
+        watch = new KeyWatch(member, candidacy, () -> Map.of(keyId, health), successors, loop::foundMoreKeys);
         watch.start(scheduler);
     }
 

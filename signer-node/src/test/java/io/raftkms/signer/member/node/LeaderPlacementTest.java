@@ -31,34 +31,34 @@ class LeaderPlacementTest {
     private final RequestOrigins origins = new RequestOrigins(nanos::get);
     private final Successors successors = new Successors(member, List::of);
     private List<LinkStatus> links = List.of();
-    private final LeaderPlacement placement = new LeaderPlacement(
-            member,
-            () -> links,
-            origins,
-            successors,
-            new LeadershipTransfer(member, nanos::get),
-            scheduler,
-            nanos::get);
+    private final LeaderPlacement placement = new LeaderPlacement(member, () -> links, origins, nanos::get);
 
     @BeforeEach
     void leadWithAllUpToDate() {
         member.lead(1);
         member.othersAreBehind(0);
         member.answerStatus(FakeMember.B, facts(false, false));
-        placement.start();
-        placement.check();
+        new LeadershipLoop(
+                        member,
+                        new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get),
+                        new PeerPortWatch(member, notCalled -> {}),
+                        placement,
+                        successors,
+                        new TransferAttempts(member, nanos::get),
+                        nanos::get)
+                .start(scheduler);
+        count();
     }
 
     @Test
     void leadershipFollowsTheLinksAfterAPrecommit() {
         asked(FakeMember.B, 9);
-        pass(LeaderPlacement.SETTLED);
+        pass(LeadershipPolicy.SETTLED);
         assertThat(member.transfers).as("between two heights only").isEmpty();
         assertThat(placement.whyThisMemberLeads())
                 .contains("will move to b, whose links received 9 of the last minute's 9");
 
         origins.answeredPrecommit();
-        scheduler.tick();
 
         assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.B));
     }
@@ -66,9 +66,9 @@ class LeaderPlacementTest {
     @Test
     void withoutPrecommitsItDoesNotWaitForOne() {
         asked(FakeMember.B, 9);
-        pass(LeaderPlacement.SETTLED);
+        pass(LeadershipPolicy.SETTLED);
 
-        placement.check();
+        count();
 
         assertThat(member.transfers).hasSize(1);
     }
@@ -77,8 +77,8 @@ class LeaderPlacementTest {
     void leadershipStaysWhereRequestsArrive() {
         asked(FakeMember.SELF, 3);
         asked(FakeMember.B, 1);
-        pass(LeaderPlacement.SETTLED);
-        placement.check();
+        pass(LeadershipPolicy.SETTLED);
+        count();
 
         assertThat(member.transfers).isEmpty();
         assertThat(placement.whyThisMemberLeads())
@@ -89,8 +89,8 @@ class LeaderPlacementTest {
     void twoBusyLinksDoNotMoveLeadershipBackAndForth() {
         asked(FakeMember.SELF, 10);
         asked(FakeMember.B, 12);
-        pass(LeaderPlacement.SETTLED);
-        placement.check();
+        pass(LeadershipPolicy.SETTLED);
+        count();
 
         assertThat(member.transfers).isEmpty();
     }
@@ -98,37 +98,37 @@ class LeaderPlacementTest {
     @Test
     void afterAHandoverItStaysForFiveMinutes() {
         asked(FakeMember.B, 9);
-        pass(LeaderPlacement.SETTLED);
-        placement.check();
+        pass(LeadershipPolicy.SETTLED);
+        count();
         assertThat(member.transfers).hasSize(1);
         member.follow(FakeMember.B, 2);
-        placement.check();
+        count();
         member.transfers.get(0).moved().complete(FakeMember.B);
 
         member.lead(3);
-        placement.check();
-        pass(LeaderPlacement.CALM.minusSeconds(1));
+        count();
+        pass(LeadershipPolicy.CALM.minusSeconds(1));
         asked(FakeMember.B, 9);
-        placement.check();
-        placement.check();
+        count();
+        count();
         assertThat(member.transfers).hasSize(1);
 
         pass(Duration.ofSeconds(1));
-        placement.check();
+        count();
         assertThat(member.transfers).hasSize(2);
     }
 
     @Test
     void aTransferThatFailedIsNotRepeatedAtOnce() {
-        pass(LeaderPlacement.CALM);
+        pass(LeadershipPolicy.CALM);
         asked(FakeMember.B, 9);
-        placement.check();
-        placement.check();
+        count();
+        count();
         assertThat(member.transfers).hasSize(1);
         member.transfers.get(0).moved().completeExceptionally(new IllegalStateException("b lost the election"));
 
-        placement.check();
-        placement.check();
+        count();
+        count();
 
         assertThat(member.transfers).hasSize(1);
     }
@@ -138,8 +138,8 @@ class LeaderPlacementTest {
         for (byte[] kept : List.of(facts(true, false), facts(false, true))) {
             member.answerStatus(FakeMember.B, kept);
             asked(FakeMember.B, 9);
-            pass(LeaderPlacement.SETTLED);
-            placement.check();
+            pass(LeadershipPolicy.SETTLED);
+            count();
 
             assertThat(member.transfers).isEmpty();
             assertThat(placement.whyThisMemberLeads()).endsWith("that member cannot lead now");
@@ -151,8 +151,8 @@ class LeaderPlacementTest {
         member.commitAtOnce();
         member.othersAreBehind(1000);
         asked(FakeMember.B, 9);
-        pass(LeaderPlacement.SETTLED);
-        placement.check();
+        pass(LeadershipPolicy.SETTLED);
+        count();
 
         assertThat(member.transfers).isEmpty();
     }
@@ -160,7 +160,7 @@ class LeaderPlacementTest {
     @Test
     void aFollowerHasNothingToSay() {
         member.follow(FakeMember.B, 2);
-        placement.check();
+        count();
 
         assertThat(placement.whyThisMemberLeads()).isNull();
         assertThat(origins.lastMinute()).isEmpty();
@@ -170,7 +170,7 @@ class LeaderPlacementTest {
     void membersTakeTurnsWhileTheLeaderReachesNoNode() {
         links = List.of(link(LinkMode.LEADER, LinkState.DIALING));
         member.answerStatus(FakeMember.C, facts(false, false));
-        dialInVain(LeaderPlacement.FIRST_TURN.minusMillis(1));
+        dialInVain(LeadershipPolicy.FIRST_TURN.minusMillis(1));
         assertThat(member.transfers).isEmpty();
 
         dialInVain(Duration.ofMillis(1));
@@ -178,11 +178,11 @@ class LeaderPlacementTest {
 
         member.transfers.get(0).moved().complete(FakeMember.B);
         member.follow(FakeMember.B, 2);
-        dialInVain(LeaderPlacement.FIRST_TURN);
+        dialInVain(LeadershipPolicy.FIRST_TURN);
         member.lead(4);
-        dialInVain(LeaderPlacement.FIRST_TURN);
+        dialInVain(LeadershipPolicy.FIRST_TURN);
         assertThat(to()).as("its next turn is longer").hasSize(1);
-        dialInVain(LeaderPlacement.FIRST_TURN);
+        dialInVain(LeadershipPolicy.FIRST_TURN);
         assertThat(to()).hasSize(2);
     }
 
@@ -191,7 +191,7 @@ class LeaderPlacementTest {
         links = List.of(link(LinkMode.LEADER, LinkState.DIALING));
         member.answerStatus(FakeMember.B, new byte[] {'?'});
         member.answerStatus(FakeMember.C, facts(false, false));
-        dialInVain(LeaderPlacement.FIRST_TURN);
+        dialInVain(LeadershipPolicy.FIRST_TURN);
 
         assertThat(to()).containsExactly(FakeMember.C);
     }
@@ -203,7 +203,7 @@ class LeaderPlacementTest {
                 link(LinkMode.LEADER, LinkState.ADMITTED),
                 link(LinkMode.ALL, LinkState.DIALING))) {
             links = List.of(link(LinkMode.LEADER, LinkState.DIALING), other);
-            dialInVain(LeaderPlacement.LONGEST_TURN);
+            dialInVain(LeadershipPolicy.LONGEST_TURN);
         }
 
         assertThat(member.transfers).isEmpty();
@@ -217,7 +217,7 @@ class LeaderPlacementTest {
 
     private void pass(Duration time) {
         nanos.addAndGet(time.toNanos());
-        placement.check();
+        count();
     }
 
     private static byte[] facts(boolean drained, boolean neverLeader) {
@@ -246,6 +246,17 @@ class LeaderPlacementTest {
 
     private void dialInVain(Duration time) {
         nanos.addAndGet(time.toNanos());
-        scheduler.tick();
+        tick(LeadershipLoop.TICKS_PER_SECOND);
+    }
+
+    /** Runs the loop until it has counted the requests once. */
+    private void count() {
+        tick(LeadershipLoop.TICKS_PER_COUNT);
+    }
+
+    private void tick(int times) {
+        for (int i = 0; i < times; i++) {
+            scheduler.tick();
+        }
     }
 }

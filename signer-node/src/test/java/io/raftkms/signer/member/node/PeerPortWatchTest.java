@@ -7,6 +7,7 @@ import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.Successors;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,13 +24,13 @@ class PeerPortWatchTest {
 
     @BeforeEach
     void watch() {
-        new PeerPortWatch(
-                member,
-                reported::add,
-                new Successors(member, List::of),
-                new LeadershipTransfer(member, () -> now),
-                () -> now,
-                scheduler);
+        Successors successors = new Successors(member, List::of);
+        Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), () -> now);
+        PeerPortWatch watch = new PeerPortWatch(member, notCalled -> {
+            reported.add(notCalled);
+            candidacy.setReason(Candidacy.Reason.NOT_CALLED, notCalled);
+        });
+        LeadershipParts.loop(member, candidacy, watch, successors, () -> now).start(scheduler);
         member.othersAreBehind(0);
         member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("1", List.of(), List.of())));
     }
@@ -37,11 +38,11 @@ class PeerPortWatchTest {
     @Test
     void aLeaderThatAnotherVoterCannotCallHandsOver() {
         member.lead(1);
-        scheduler.tick();
+        check();
         assertThat(member.transfers).isEmpty();
 
         member.notCalledBy = Set.of(FakeMember.C);
-        scheduler.tick();
+        check();
 
         assertThat(reported).endsWith(true);
         assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.B));
@@ -51,13 +52,13 @@ class PeerPortWatchTest {
     void itDoesNotHandOverAllTheTime() {
         member.lead(1);
         member.notCalledBy = Set.of(FakeMember.C);
-        scheduler.tick();
+        check();
         member.transfers.get(0).moved().complete(FakeMember.B);
 
-        scheduler.tick();
+        check();
         assertThat(member.transfers).hasSize(1);
-        now += PeerPortWatch.BETWEEN_HANDOVERS.toNanos();
-        scheduler.tick();
+        now += LeadershipPolicy.NOT_CALLED_INTERVAL.toNanos();
+        check();
 
         assertThat(member.transfers).hasSize(2);
     }
@@ -65,10 +66,17 @@ class PeerPortWatchTest {
     @Test
     void theReasonEndsWhenTheOthersReachIt() {
         member.notCalledBy = Set.of(FakeMember.C);
-        scheduler.tick();
+        check();
         member.notCalledBy = Set.of();
-        scheduler.tick();
+        check();
 
         assertThat(reported).containsExactly(true, false);
+    }
+
+    /** Runs the loop until it has looked at the peer port once. */
+    private void check() {
+        for (int i = 0; i < LeadershipLoop.TICKS_PER_SECOND; i++) {
+            scheduler.tick();
+        }
     }
 }

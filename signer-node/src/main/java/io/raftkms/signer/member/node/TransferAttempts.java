@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * failure the next one waits longer. Otherwise a leader would sign hardly anything while it waits for a successor that
  * cannot be elected.
  */
-final class LeadershipTransfer {
-    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
+final class TransferAttempts {
+    private static final Logger LOG = LoggerFactory.getLogger(TransferAttempts.class);
     private static final Duration LIMIT = Duration.ofSeconds(3);
     static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(64);
@@ -34,7 +34,7 @@ final class LeadershipTransfer {
     private Duration pause = Duration.ZERO;
     private long failedAtNanos;
 
-    LeadershipTransfer(ClusterMember member, LongSupplier nanoTime) {
+    TransferAttempts(ClusterMember member, LongSupplier nanoTime) {
         this.member = member;
         this.nanoTime = nanoTime;
     }
