@@ -1,4 +1,4 @@
-// The application of the validator nodes in chaos-tests/distances: the key-value store of CometBFT, but each proposal takes a while to process.
+// The application of the validator nodes in chaos-tests/benchmarks/distances: the key-value store of CometBFT, but each proposal takes a while to process.
 package main
 
 import (
