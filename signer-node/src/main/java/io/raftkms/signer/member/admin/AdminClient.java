@@ -72,7 +72,7 @@ public final class AdminClient implements AutoCloseable {
         if (reply.status() == OK) {
             return read(path, reply, type);
         }
-        if (reply.status() == AdminRoutes.CONFLICT || reply.status() == AdminRoutes.BAD_BODY) {
+        if (reply.status() == AdminReply.CONFLICT || reply.status() == AdminReply.BAD_BODY) {
             throw read(path, reply, FailureReport.class).toException();
         }
         if (reply.status() == NOT_FOUND) {

@@ -17,7 +17,6 @@ import io.vertx.ext.web.handler.BodyHandler;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -44,10 +43,6 @@ import org.slf4j.LoggerFactory;
  * status 400 and a {@link FailureReport}.
  */
 public final class AdminRoutes {
-    static final int OK = 200;
-    static final int BAD_BODY = 400;
-    static final int CONFLICT = 409;
-    static final int DEFECT = 500;
     static final int UNAVAILABLE = 503;
     /** A state file has a few hundred bytes; base64 and JSON make it longer. */
     static final long MAX_BODY = 256 * 1024;
@@ -72,7 +67,7 @@ public final class AdminRoutes {
     static Router health(Vertx vertx, Supplier<Optional<String>> notReady, Supplier<String> metrics) {
         Router router = Router.router(vertx);
         router.route().failureHandler(AdminRoutes::failed);
-        read(router, "/healthz").handler(context -> text(context, OK, "ok\n"));
+        read(router, "/healthz").handler(context -> text(context, AdminReply.OK, "ok\n"));
         read(router, "/readyz").handler(context -> ready(context, notReady.get()));
         read(router, "/metrics")
                 .handler(context -> context.response()
@@ -102,7 +97,7 @@ public final class AdminRoutes {
     /** For a member that cannot start yet: it is alive, not ready, and answers every command with the reason. */
     static Router notYet(Vertx vertx, CommandException why) {
         Router router = Router.router(vertx);
-        read(router, "/healthz").handler(context -> text(context, OK, "ok\n"));
+        read(router, "/healthz").handler(context -> text(context, AdminReply.OK, "ok\n"));
         read(router, "/readyz").handler(context -> text(context, UNAVAILABLE, "not ready: " + why.getMessage() + "\n"));
         read(router, "/healthz/*")
                 .handler(context -> text(context, UNAVAILABLE, "not healthy: " + why.getMessage() + "\n"));
@@ -118,7 +113,7 @@ public final class AdminRoutes {
     private static void ready(RoutingContext context, Optional<String> notReady) {
         text(
                 context,
-                notReady.isPresent() ? UNAVAILABLE : OK,
+                notReady.isPresent() ? UNAVAILABLE : AdminReply.OK,
                 notReady.map(why -> "not ready: " + why + "\n").orElse("ready\n"));
     }
 
@@ -150,8 +145,8 @@ public final class AdminRoutes {
 
     /** Answers a request whose handler threw an exception, or whose body was too large. */
     private static void failed(RoutingContext context) {
-        int status = context.statusCode() < 0 ? DEFECT : context.statusCode();
-        if (status == DEFECT) {
+        int status = context.statusCode() < 0 ? AdminReply.DEFECT : context.statusCode();
+        if (status == AdminReply.DEFECT) {
             LOG.error("admin call {} failed", context.request().path(), context.failure());
         }
         send(context, AdminReply.refused(status));
@@ -187,7 +182,7 @@ public final class AdminRoutes {
             Optional<T> request = read(body);
             if (request.isEmpty()) {
                 return CompletableFuture.completedFuture(AdminReply.failed(
-                        BAD_BODY, MessageCode.USAGE, "the body is not the JSON that this route takes"));
+                        AdminReply.BAD_BODY, MessageCode.USAGE, "the body is not the JSON that this route takes"));
             }
             CompletableFuture<?> done;
             try {
@@ -206,42 +201,6 @@ public final class AdminRoutes {
                 LOG.debug("admin call {} with a body that cannot be read", path, notOne);
                 return Optional.empty();
             }
-        }
-    }
-
-    /**
-     * The whole answer to an admin call.
-     *
-     * @param status of HTTP
-     * @param body JSON: the report of the route or, if the call failed, a {@link FailureReport}
-     */
-    public record AdminReply(int status, byte[] body) {
-        /** From a member that did not take a forwarded command; an answer without a status counts as the same. */
-        static final AdminReply NOT_TAKEN = new AdminReply(0, new byte[0]);
-
-        static AdminReply failed(int status, MessageCode code, String detail) {
-            return new AdminReply(status, AdminJson.bytes(FailureReport.of(new CommandException(code, detail))));
-        }
-
-        /** For a call that no route has taken, such as one with too large a body. */
-        static AdminReply refused(int status) {
-            MessageCode code = status == DEFECT ? MessageCode.UNEXPECTED : MessageCode.USAGE;
-            return failed(status, code, "the call was refused with status " + status);
-        }
-
-        /** Completes with the result, or with the failure if there is one; never fails itself. */
-        static CompletableFuture<AdminReply> of(String path, CompletableFuture<?> result) {
-            return result.handle((value, failure) -> {
-                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-                if (cause instanceof CommandException expected) {
-                    return new AdminReply(CONFLICT, AdminJson.bytes(FailureReport.of(expected)));
-                }
-                if (cause != null) {
-                    LOG.error("admin call {} failed", path, cause);
-                    return failed(DEFECT, MessageCode.UNEXPECTED, String.valueOf(cause.getMessage()));
-                }
-                return new AdminReply(OK, AdminJson.bytes(value));
-            });
         }
     }
 }

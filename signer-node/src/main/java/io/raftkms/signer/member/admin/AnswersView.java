@@ -3,14 +3,13 @@ package io.raftkms.signer.member.admin;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.AdminApi.LiveReport;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
 import io.raftkms.signer.member.metrics.RecentAnswers;
 import io.raftkms.signer.member.metrics.RecentAnswers.AnswerHistory;
-import java.nio.charset.StandardCharsets;
+import io.raftkms.signer.member.peer.PeerCall;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -20,13 +19,10 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * How all members answered requests: the latest answers, and the last minutes. A member asks the others with a status
- * call that contains a marker. Older programs ignore the marker and answer with their facts; they count as not
- * reporting.
+ * How all members answered requests: the latest answers, and the last minutes. Older programs answer {@link
+ * PeerCalls#ANSWERS} and {@link PeerCalls#MINUTES} with their facts; they count as not reporting.
  */
 public final class AnswersView {
-    private static final byte[] LATEST = "answers".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] MINUTES = "minutes".getBytes(StandardCharsets.US_ASCII);
     private static final Duration PEER_ANSWER = Duration.ofMillis(500);
 
     private final ClusterMember member;
@@ -38,21 +34,10 @@ public final class AnswersView {
         this.recent = recent;
     }
 
-    /** Whether a status call asks for answers. */
-    public static boolean isAskedBy(byte[] request) {
-        return Arrays.equals(request, LATEST) || Arrays.equals(request, MINUTES);
-    }
-
-    /** What this member answers to such a call. */
-    public byte[] forPeers(byte[] request) {
-        return AdminJson.bytes(Arrays.equals(request, MINUTES) ? ownMinutes() : ownLatest());
-    }
-
     /** The latest answers of all members; completes shortly after half a second at the latest. */
     public CompletableFuture<AnswersReport> report() {
         return ofAll(
-                        LATEST,
-                        AnswersReport.Member.class,
+                        PeerCalls.ANSWERS,
                         ownLatest(),
                         told -> told.start() != null && told.answers() != null,
                         name -> new AnswersReport.Member(name, null, List.of()))
@@ -63,12 +48,7 @@ public final class AnswersView {
 
     /** How all members answered in the last minutes; completes shortly after half a second at the latest. */
     CompletableFuture<List<LiveReport.Member>> lastMinutes() {
-        return ofAll(
-                        MINUTES,
-                        LiveReport.Member.class,
-                        ownMinutes(),
-                        LiveReport.Member::isComplete,
-                        LiveReport.Member::silent)
+        return ofAll(PeerCalls.MINUTES, ownMinutes(), LiveReport.Member::isComplete, LiveReport.Member::silent)
                 .thenApply(all -> all.stream().map(ReceivedAnswers::told).toList());
     }
 
@@ -76,26 +56,26 @@ public final class AnswersView {
     private record ReceivedAnswers<T>(T told, long atNanos) {}
 
     private <T> CompletableFuture<List<ReceivedAnswers<T>>> ofAll(
-            byte[] question, Class<T> type, T own, Predicate<T> complete, Function<String, T> silent) {
+            PeerCall<Nothing, T> question, T own, Predicate<T> complete, Function<String, T> silent) {
         List<CompletableFuture<ReceivedAnswers<T>>> asked = member.status().members().stream()
                 .map(GroupStatus.Member::id)
                 .map(id -> id.equals(member.self())
                         ? CompletableFuture.completedFuture(new ReceivedAnswers<>(own, System.nanoTime()))
-                        : ask(id, question, type, complete, silent))
+                        : ask(id, question, complete, silent))
                 .toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
                 .thenApply(all -> asked.stream().map(CompletableFuture::join).toList());
     }
 
     private <T> CompletableFuture<ReceivedAnswers<T>> ask(
-            MemberId id, byte[] question, Class<T> type, Predicate<T> complete, Function<String, T> silent) {
-        return member.callStatus(id, question, PEER_ANSWER)
-                .thenApply(bytes -> AdminJson.read(bytes, type))
+            MemberId id, PeerCall<Nothing, T> question, Predicate<T> complete, Function<String, T> silent) {
+        return question.ask(member, id, Nothing.NOTHING, PEER_ANSWER)
                 .handle((told, failure) -> new ReceivedAnswers<>(
                         told == null || !complete.test(told) ? silent.apply(id.name()) : told, System.nanoTime()));
     }
 
-    private AnswersReport.Member ownLatest() {
+    /** This member's latest answers. */
+    public AnswersReport.Member ownLatest() {
         long now = System.nanoTime();
         return new AnswersReport.Member(
                 member.self().name(),
@@ -109,7 +89,8 @@ public final class AnswersView {
                         .toList());
     }
 
-    private LiveReport.Member ownMinutes() {
+    /** How this member answered in the last minutes. */
+    public LiveReport.Member ownMinutes() {
         AnswerHistory history = recent.history();
         List<AnswerHistory.Period> latest = history.latest();
         return new LiveReport.Member(

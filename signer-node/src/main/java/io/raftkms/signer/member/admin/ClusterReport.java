@@ -8,8 +8,8 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.OwnProgram.StartLine;
 import io.raftkms.signer.common.origin.FirstMarks;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
 import io.raftkms.signer.member.signing.Guesses;
 import io.raftkms.signer.member.signing.LinkReasons;
@@ -334,8 +334,7 @@ public record ClusterReport(
 
         /** Asks another member for its facts. Fails if it does not answer within the limit, or with something else. */
         public static CompletableFuture<MemberFacts> of(ClusterMember member, MemberId other, Duration limit) {
-            return member.callStatus(other, new byte[0], limit)
-                    .thenApply(bytes -> AdminJson.read(bytes, MemberFacts.class));
+            return PeerCalls.FACTS.ask(member, other, Nothing.NOTHING, limit);
         }
 
         /** The same facts, with the leader that the member hears and what is left of its links' failures. */

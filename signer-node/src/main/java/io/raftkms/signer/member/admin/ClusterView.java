@@ -10,10 +10,10 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.origin.FirstMarks;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.ClusterReport.UnusedKey;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -88,12 +88,8 @@ public final class ClusterView {
         this.ended = new ResolvedFailures(member, System::nanoTime);
     }
 
-    /** This member's facts, encoded for the other members. */
-    public byte[] factsForPeers() {
-        return AdminJson.bytes(facts());
-    }
-
-    private MemberFacts facts() {
+    /** What this member says about itself, also to the other members. */
+    public MemberFacts facts() {
         MemberFacts own = ownFacts.get();
         return own.with(
                 links -> ended.withoutResolved(links, member.ledger()),
@@ -180,7 +176,8 @@ public final class ClusterView {
         if (id.equals(member.self())) {
             return CompletableFuture.completedFuture(Optional.of(facts()));
         }
-        return MemberFacts.of(member, id, PEER_ANSWER)
+        return PeerCalls.FACTS
+                .ask(member, id, Nothing.NOTHING, PEER_ANSWER)
                 .thenApply(Optional::of)
                 .exceptionally(unreachable -> Optional.empty());
     }

@@ -14,6 +14,8 @@ import io.raftkms.signer.member.admin.AdminApi.GroupReport;
 import io.raftkms.signer.member.admin.AdminApi.RemoveMemberRequest;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
+import io.raftkms.signer.member.peer.UnreadableException;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.Optional;
@@ -116,11 +118,13 @@ public final class GroupCommands implements RouteGroup {
         if (successor.equals(member.self())) {
             return CompletableFuture.completedFuture(null);
         }
-        return member.callStatus(successor, new byte[0], ANSWER).handle((bytes, failure) -> {
+        return PeerCalls.FACTS.ask(member, successor, Nothing.NOTHING, ANSWER).handle((facts, failure) -> {
+            if (UnreadableException.caused(failure)) {
+                throw new CompletionException(failure.getCause());
+            }
             if (failure != null) {
                 throw new CommandException(MessageCode.GROUP_NO_ANSWER, successor.name() + " does not answer");
             }
-            MemberFacts facts = AdminJson.read(bytes, MemberFacts.class);
             if (!view.hasAsManyKeys(facts)) {
                 String share = facts.shares().stream()
                         .filter(key -> key.index() == 0)

@@ -4,18 +4,13 @@ import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.CommandCodec;
-import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
+import io.raftkms.signer.member.peer.PeerService;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
@@ -47,14 +42,11 @@ import java.util.stream.Stream;
  *
  * <p>A leader of an older release ignores the request, and answers with its facts.
  */
-public final class GuessReturns implements PeerQuery {
+public final class GuessReturns implements PeerService<Command.Return, Nothing> {
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
 
     /** Neither the next attempt nor a stop waits longer for an answer. */
     private static final Duration ANSWER = Duration.ofSeconds(1);
-
-    private static final byte[] MARKER = "return ".getBytes(StandardCharsets.US_ASCII);
-    private static final byte[] NOTHING = {};
 
     private final ClusterMember member;
     private final Supplier<List<Command.Return>> ofThisRun;
@@ -109,39 +101,15 @@ public final class GuessReturns implements PeerQuery {
         if (leadership.role() == Leadership.Role.LEADER) {
             return member.submit(unused);
         }
-        byte[] entry = CommandCodec.encode(unused);
-        byte[] request = ByteBuffer.allocate(MARKER.length + entry.length)
-                .put(MARKER)
-                .put(entry)
-                .array();
         return leadership
                 .leader()
-                .map(leader -> member.callStatus(leader, request, ANSWER))
-                .orElseGet(() -> CompletableFuture.completedFuture(NOTHING));
+                .map(leader -> PeerCalls.RETURN_GUESS.ask(member, leader, unused, ANSWER))
+                .orElseGet(() -> CompletableFuture.completedFuture(Nothing.NOTHING));
     }
 
     @Override
-    public boolean matches(byte[] request) {
-        return request.length > MARKER.length && Arrays.equals(request, 0, MARKER.length, MARKER, 0, MARKER.length);
-    }
-
-    /** The answer is empty, since the caller sees the result in its own ledger. */
-    @Override
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
-        return read(request)
-                .filter(unused -> isOf(caller, unused.guess()))
-                .map(unused -> member.submit(unused).thenApply(outcome -> NOTHING))
-                .orElseGet(() -> CompletableFuture.completedFuture(NOTHING));
-    }
-
-    private static Optional<Command.Return> read(byte[] request) {
-        try {
-            Command command = CommandCodec.decode(Arrays.copyOfRange(request, MARKER.length, request.length))
-                    .command();
-            return command instanceof Command.Return unused ? Optional.of(unused) : Optional.empty();
-        } catch (UnknownEntryException unreadable) {
-            return Optional.empty();
-        }
+    public CompletableFuture<Nothing> answer(MemberId caller, Command.Return unused) {
+        return member.submit(unused).thenApply(outcome -> Nothing.NOTHING);
     }
 
     private static boolean isOf(MemberId maker, Guess guess) {

@@ -8,7 +8,7 @@ import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
+import io.raftkms.signer.member.peer.PeerService;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,13 +41,10 @@ import org.slf4j.LoggerFactory;
  * <tr><td>POST /v1/relays/revoke</td><td>{@link RevokeRequest}</td><td>{@link RevokeReport}</td></tr>
  * </table>
  */
-public final class RevokedRelays implements RouteGroup, PeerQuery {
+public final class RevokedRelays implements RouteGroup, PeerService<Set<String>, Boolean> {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RevokedRelays.class);
-    private static final String MARKER = "revoked-relays\n";
-    private static final String STORED = "stored";
-    private static final int MOST = 4096;
 
     private final ClusterMember member;
     private final Path file;
@@ -74,7 +71,7 @@ public final class RevokedRelays implements RouteGroup, PeerQuery {
         this.blocking = blocking;
         String problem = null;
         try {
-            names = parse(Files.readString(file));
+            names = RelayNames.parse(Files.readString(file));
         } catch (NoSuchFileException none) {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {
@@ -83,16 +80,6 @@ public final class RevokedRelays implements RouteGroup, PeerQuery {
             LOG.error(problem);
         }
         unreadable = Optional.ofNullable(problem);
-    }
-
-    /** @throws IllegalArgumentException if a line is no name of a relay */
-    static Set<String> parse(String text) {
-        Set<String> names =
-                text.lines().map(String::strip).filter(line -> !line.isEmpty()).collect(Collectors.toUnmodifiableSet());
-        if (names.size() > MOST || !names.stream().allMatch(RelayIdentity.NAME.asMatchPredicate())) {
-            throw new IllegalArgumentException("it is not a list of at most " + MOST + " names of relays");
-        }
-        return names;
     }
 
     /** Why the relay of this name may not ask for anything here; empty if it may. */
@@ -136,9 +123,10 @@ public final class RevokedRelays implements RouteGroup, PeerQuery {
         }
         SortedSet<String> all = new TreeSet<>(names);
         all.addAll(more);
-        if (unreadable.isPresent() || all.size() > MOST) {
+        if (unreadable.isPresent() || all.size() > RelayNames.MOST) {
             throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN, unreadable.orElse(file + " has " + MOST + " names already"));
+                    MessageCode.FILE_NOT_WRITTEN,
+                    unreadable.orElse(file + " has " + RelayNames.MOST + " names already"));
         }
         try {
             DurableFiles.replace(file, (String.join("\n", all) + "\n").getBytes(StandardCharsets.US_ASCII));
@@ -161,25 +149,18 @@ public final class RevokedRelays implements RouteGroup, PeerQuery {
     }
 
     private CompletableFuture<Void> tell(MemberId other, Set<String> list) {
-        byte[] request = (MARKER + String.join("\n", list)).getBytes(StandardCharsets.US_ASCII);
-        return member.callStatus(other, request, ClusterView.PEER_ANSWER).handle((reply, failure) -> {
-            if (failure == null && STORED.equals(new String(reply, StandardCharsets.US_ASCII))) {
-                confirmed.merge(other, list, BinaryOperator.maxBy(Comparator.comparing(Set::size)));
-            }
-            return null;
-        });
+        return PeerCalls.REVOKED_RELAYS
+                .ask(member, other, list, ClusterView.PEER_ANSWER)
+                .handle((stored, failure) -> {
+                    if (failure == null && stored) {
+                        confirmed.merge(other, list, BinaryOperator.maxBy(Comparator.comparing(Set::size)));
+                    }
+                    return null;
+                });
     }
 
     @Override
-    public boolean matches(byte[] request) {
-        return new String(request, 0, Math.min(request.length, MARKER.length()), StandardCharsets.US_ASCII)
-                .equals(MARKER);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
-        String list = new String(request, StandardCharsets.US_ASCII).substring(MARKER.length());
-        return CompletableFuture.runAsync(() -> add(parse(list)), blocking)
-                .handle((stored, failure) -> (failure == null ? STORED : "").getBytes(StandardCharsets.US_ASCII));
+    public CompletableFuture<Boolean> answer(MemberId caller, Set<String> list) {
+        return CompletableFuture.runAsync(() -> add(list), blocking).handle((stored, failure) -> failure == null);
     }
 }

@@ -8,14 +8,13 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
-import java.nio.charset.StandardCharsets;
+import io.raftkms.signer.member.admin.PeerCalls.DrillReply;
+import io.raftkms.signer.member.admin.PeerCalls.DrillStep;
+import io.raftkms.signer.member.peer.PeerService;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>GET /v1/drill/leader</td><td>{@link LeaderReport}; unlike a status, it waits for no other member</td></tr>
  * </table>
  */
-public final class SiteDrills implements PeerQuery {
+public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
     public static final long FEWEST_SECONDS = 5;
     public static final long MOST_SECONDS = Silence.LONGEST.toSeconds();
 
@@ -50,7 +49,6 @@ public final class SiteDrills implements PeerQuery {
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteDrills.class);
     private static final String PATH = "/v1/drill/site";
-    private static final byte[] MARKER = "drill ".getBytes(StandardCharsets.US_ASCII);
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     /** How long a member keeps itself free for a drill that does not begin. */
@@ -64,7 +62,7 @@ public final class SiteDrills implements PeerQuery {
     private volatile String site;
 
     /** The newest step that this member agreed to, and until when it binds this member; null before the first. */
-    private Step agreed;
+    private DrillStep agreed;
 
     private long agreedUntil;
 
@@ -73,23 +71,6 @@ public final class SiteDrills implements PeerQuery {
 
     /** @param leader null unless this member hears a leader that is no witness */
     public record LeaderReport(String leader, long term) {}
-
-    /**
-     * What the member that got the command asks of each member.
-     *
-     * @param drill differs for each drill
-     * @param members names of the members of the site
-     * @param begin false if the member is only to keep itself free
-     */
-    record Step(String drill, String site, List<String> members, long seconds, boolean begin) {
-        byte[] encoded() {
-            return (new String(MARKER, StandardCharsets.US_ASCII) + AdminJson.text(this))
-                    .getBytes(StandardCharsets.UTF_8);
-        }
-    }
-
-    /** @param refusal why the member does not agree; null from older programs, which answer with their facts */
-    record StepReply(boolean agreed, String refusal) {}
 
     /**
      * @param audit is told which member a drill came from, and the drill as a route with its arguments
@@ -205,7 +186,7 @@ public final class SiteDrills implements PeerQuery {
     CompletableFuture<MemberFacts.Drill> begin(SiteRequest asked, ClusterReport now) {
         List<String> away = membersToTakeAway(now, String.valueOf(asked.site()));
         String drill = UUID.randomUUID().toString();
-        return askAll(new Step(drill, asked.site(), away, asked.seconds(), false))
+        return askAll(new DrillStep(drill, asked.site(), away, asked.seconds(), false))
                 .thenCompose(refusals -> {
                     if (!refusals.isEmpty()) {
                         throw refused(
@@ -213,7 +194,7 @@ public final class SiteDrills implements PeerQuery {
                                 "no member went silent; correct that, and begin again in " + KEPT_FREE.toSeconds()
                                         + " s");
                     }
-                    return askAll(new Step(drill, asked.site(), away, asked.seconds(), true));
+                    return askAll(new DrillStep(drill, asked.site(), away, asked.seconds(), true));
                 })
                 .thenApply(refusals -> {
                     // An answer may be lost in the silence itself. The command sees who has gone silent.
@@ -223,7 +204,7 @@ public final class SiteDrills implements PeerQuery {
     }
 
     /** One sentence for each member that does not agree. */
-    private CompletableFuture<List<String>> askAll(Step step) {
+    private CompletableFuture<List<String>> askAll(DrillStep step) {
         List<CompletableFuture<Optional<String>>> asked =
                 member.group().ids().stream().map(id -> ask(id, step)).toList();
         return CompletableFuture.allOf(asked.toArray(new CompletableFuture<?>[0]))
@@ -233,11 +214,11 @@ public final class SiteDrills implements PeerQuery {
                         .toList());
     }
 
-    private CompletableFuture<Optional<String>> ask(MemberId id, Step step) {
-        CompletableFuture<byte[]> reply =
-                id.equals(member.self()) ? answer(id, step.encoded()) : member.callStatus(id, step.encoded(), ANSWER);
-        return reply.thenApply(bytes -> AdminJson.read(bytes, StepReply.class))
-                .exceptionally(failure -> new StepReply(false, "it does not answer"))
+    private CompletableFuture<Optional<String>> ask(MemberId id, DrillStep step) {
+        CompletableFuture<DrillReply> reply = id.equals(member.self())
+                ? PeerCalls.DRILL.askSelf(member, step, this)
+                : PeerCalls.DRILL.ask(member, id, step, ANSWER);
+        return reply.exceptionally(failure -> new DrillReply(false, "it does not answer"))
                 .thenApply(said -> said.agreed()
                         ? Optional.empty()
                         : Optional.of("member " + id.name() + " does not take part: "
@@ -245,33 +226,21 @@ public final class SiteDrills implements PeerQuery {
     }
 
     @Override
-    public boolean matches(byte[] request) {
-        return request.length > MARKER.length && Arrays.equals(request, 0, MARKER.length, MARKER, 0, MARKER.length);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
-        Optional<String> refusal;
-        try {
-            refusal = take(
-                    caller, AdminJson.read(Arrays.copyOfRange(request, MARKER.length, request.length), Step.class));
-        } catch (IllegalArgumentException unreadable) {
-            refusal = Optional.of("it cannot read the request");
-        }
-        return CompletableFuture.completedFuture(
-                AdminJson.bytes(new StepReply(refusal.isEmpty(), refusal.orElse(null))));
+    public CompletableFuture<DrillReply> answer(MemberId caller, DrillStep step) {
+        Optional<String> refusal = take(caller, step);
+        return CompletableFuture.completedFuture(new DrillReply(refusal.isEmpty(), refusal.orElse(null)));
     }
 
     /** Carries a step out; returns why not. */
-    private synchronized Optional<String> take(MemberId caller, Step step) {
-        Optional<String> refusal = whyNot(caller, step);
+    private synchronized Optional<String> take(MemberId caller, DrillStep step) {
+        Optional<String> refusal = whyNot(step);
         if (refusal.isPresent()) {
             return refusal;
         }
         long now = nanoTime.getAsLong();
         boolean bound = agreed != null && agreedUntil - now > 0;
         boolean keptFree =
-                bound && agreed.equals(new Step(step.drill(), step.site(), step.members(), step.seconds(), false));
+                bound && agreed.equals(new DrillStep(step.drill(), step.site(), step.members(), step.seconds(), false));
         if (silence.isOn() || bound && !keptFree) {
             return Optional.of("another drill runs, or is about to begin");
         }
@@ -296,11 +265,8 @@ public final class SiteDrills implements PeerQuery {
         return Optional.empty();
     }
 
-    private Optional<String> whyNot(MemberId caller, Step step) {
+    private Optional<String> whyNot(DrillStep step) {
         GroupConfiguration group = member.group();
-        if (caller.isWitness() || !group.voters().contains(caller)) {
-            return Optional.of("only a voter with keys may begin a drill, and " + caller.name() + " is none");
-        }
         if (step == null
                 || step.site() == null
                 || !step.site().matches(ClusterSettings.SITE_FORM)

@@ -37,7 +37,7 @@ final class StatusRoutes {
         AdminRoutes.read(router, "/api/chains/:id")
                 .handler(context -> chain(context)
                         .ifPresent(chain -> AdminRoutes.send(
-                                context, new AdminRoutes.AdminReply(AdminRoutes.OK, AdminApi.AdminJson.bytes(chain)))));
+                                context, new AdminReply(AdminReply.OK, AdminApi.AdminJson.bytes(chain)))));
     }
 
     /** The chain that the path names. If there is none, the request is answered here. */
@@ -50,6 +50,6 @@ final class StatusRoutes {
     }
 
     private static void answer(RoutingContext context, boolean good, String line) {
-        AdminRoutes.text(context, good ? AdminRoutes.OK : AdminRoutes.UNAVAILABLE, line + "\n");
+        AdminRoutes.text(context, good ? AdminReply.OK : AdminRoutes.UNAVAILABLE, line + "\n");
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.member.admin;
 
-import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -8,7 +7,6 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
 import io.raftkms.signer.member.threshold.ThresholdKeys;
 import io.raftkms.signer.member.threshold.ThresholdKeys.Refreshed;
 import io.raftkms.signer.member.threshold.ThresholdKeys.Repaired;
@@ -21,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Commands about threshold keys, and the other members' calls about them. The member that is asked carries a command out
+ * Commands about threshold keys. The member that is asked carries a command out
  * itself: each member must hear a consent from its own operator, never from the leader.
  *
  * <table>
@@ -31,7 +29,7 @@ import java.util.function.Function;
  * <tr><td>POST /v1/shares/accept-lowering</td><td>{@link LoweringRequest}</td></tr>
  * </table>
  */
-public final class ThresholdCommands implements RouteGroup, PeerQuery {
+public final class ThresholdCommands implements RouteGroup {
     private final ThresholdKeys shares;
 
     /**
@@ -117,15 +115,5 @@ public final class ThresholdCommands implements RouteGroup, PeerQuery {
 
     private static String address(KeyId key) {
         return ConsensusAddress.of(key.publicKey()).toString();
-    }
-
-    @Override
-    public boolean matches(byte[] request) {
-        return ThresholdKeys.isCall(request);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
-        return shares.answer(caller, request);
     }
 }

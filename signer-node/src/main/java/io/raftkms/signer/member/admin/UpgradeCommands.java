@@ -10,11 +10,11 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.UpgradeReport;
 import io.raftkms.signer.member.admin.AdminApi.UpgradeRequest;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
-import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
+import io.raftkms.signer.member.peer.UnreadableException;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -166,17 +166,14 @@ public final class UpgradeCommands implements RouteGroup {
             if (id.equals(member.self())) {
                 return CompletableFuture.completedFuture(new Answer(id, newest, ""));
             }
-            return member.callStatus(id, new byte[0], ANSWER).handle((bytes, failure) -> {
+            return PeerCalls.FACTS.ask(member, id, Nothing.NOTHING, ANSWER).handle((facts, failure) -> {
+                if (UnreadableException.caused(failure)) {
+                    return new Answer(id, -1, "does not report which versions it knows");
+                }
                 if (failure != null) {
                     return new Answer(id, -1, "does not answer");
                 }
-                try {
-                    MemberFacts.Place place =
-                            AdminJson.read(bytes, MemberFacts.class).place();
-                    return new Answer(id, place == null ? 0 : place.entryVersion(), "");
-                } catch (IllegalArgumentException unreadable) {
-                    return new Answer(id, -1, "does not report which versions it knows");
-                }
+                return new Answer(id, facts.place() == null ? 0 : facts.place().entryVersion(), "");
             });
         }
     }

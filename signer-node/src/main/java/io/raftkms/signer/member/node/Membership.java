@@ -11,13 +11,13 @@ import io.raftkms.consensus.memory.Identity;
 import io.raftkms.consensus.memory.MembersFile;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.config.Configuration;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
+import io.raftkms.signer.member.admin.PeerCalls;
+import io.raftkms.signer.member.admin.PeerCalls.NewestMembership;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
+import io.raftkms.signer.member.peer.PeerService;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -41,15 +41,7 @@ import org.slf4j.LoggerFactory;
  *       Their messages bring the log up to date, which then says who is a member.
  * </ul>
  */
-final class Membership implements PeerQuery {
-    /**
-     * What a member answers.
-     *
-     * @param entry index of the configuration entry
-     * @param members ids of its members; null if the membership is not settled, or from a program without this question
-     */
-    public record NewestMembership(long entry, List<String> members) {}
-
+final class Membership implements PeerService<Nothing, NewestMembership> {
     /** Keeps a membership for the next start. */
     @FunctionalInterface
     interface MembershipStore {
@@ -58,7 +50,6 @@ final class Membership implements PeerQuery {
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(5);
-    private static final byte[] QUESTION = "members".getBytes(StandardCharsets.US_ASCII);
     private static final Duration ANSWER = Duration.ofSeconds(1);
 
     private final ClusterMember member;
@@ -179,8 +170,9 @@ final class Membership implements PeerQuery {
         }
         own.ids().stream()
                 .filter(other -> !other.equals(member.self()))
-                .forEach(other -> member.callStatus(other, QUESTION, ANSWER)
-                        .thenAccept(bytes -> hear(other, AdminJson.read(bytes, NewestMembership.class), own.index())));
+                .forEach(other -> PeerCalls.MEMBERS
+                        .ask(member, other, Nothing.NOTHING, ANSWER)
+                        .thenAccept(newest -> hear(other, newest, own.index())));
     }
 
     private void hear(MemberId from, NewestMembership newest, long known) {
@@ -195,16 +187,11 @@ final class Membership implements PeerQuery {
     }
 
     @Override
-    public boolean matches(byte[] request) {
-        return Arrays.equals(request, QUESTION);
-    }
-
-    @Override
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
+    public CompletableFuture<NewestMembership> answer(MemberId caller, Nothing request) {
         GroupConfiguration group = member.group();
         List<String> members =
                 group.settled() ? group.ids().stream().map(MemberId::toString).toList() : null;
-        return CompletableFuture.completedFuture(AdminJson.bytes(new NewestMembership(group.index(), members)));
+        return CompletableFuture.completedFuture(new NewestMembership(group.index(), members));
     }
 
     /**

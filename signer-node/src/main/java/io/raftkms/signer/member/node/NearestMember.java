@@ -5,6 +5,8 @@ import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.PeerCalls;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.LinkStatus;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
@@ -101,7 +103,8 @@ final class NearestMember {
                 .filter(one -> one.role() != Leadership.Role.LISTENER)
                 .map(GroupStatus.Member::id)
                 .filter(id -> !id.equals(member.self()))
-                .map(id -> MemberFacts.of(member, id, ANSWER)
+                .map(id -> PeerCalls.FACTS
+                        .ask(member, id, Nothing.NOTHING, ANSWER)
                         .thenApply(facts -> atSameNode(facts, link, only).map(theirs -> new Rival(id, theirs)))
                         .exceptionally(unreachable -> Stream.empty()))
                 .reduce(

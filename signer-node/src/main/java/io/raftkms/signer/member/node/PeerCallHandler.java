@@ -2,27 +2,30 @@ package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AnswersView;
 import io.raftkms.signer.member.admin.ClusterView;
-import io.raftkms.signer.member.admin.CommandForwarding.PeerQuery;
+import io.raftkms.signer.member.admin.PeerCalls;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
+import io.raftkms.signer.member.peer.PeerDispatcher;
+import io.raftkms.signer.member.peer.PeerService;
 import io.raftkms.signer.member.signing.LeaderSigning;
 import io.raftkms.signer.member.signing.RelayedRequests;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers calls of the other members and of relays. The peer port opens before the services behind it exist, so early calls wait for
- * them.
+ * Answers the calls that {@link PeerCalls} lists. The peer port opens before the services behind it exist, so early calls
+ * wait for them.
  */
 final class PeerCallHandler implements PeerHandler {
     /** What answers the calls. */
@@ -38,15 +41,27 @@ final class PeerCallHandler implements PeerHandler {
 
     private final Map<String, Long> told = new ConcurrentHashMap<>();
     private final CompletableFuture<Served> served = new CompletableFuture<>();
-    private final List<PeerQuery> questions = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<PeerDispatcher> dispatcher = new CompletableFuture<>();
 
     void serve(Served services) {
         served.complete(services);
     }
 
-    /** From now on, also answers this question. Before that, the caller gets facts, as from an older program. */
-    void serve(PeerQuery question) {
-        questions.add(question);
+    /**
+     * Creates the dispatcher of status calls, to which the other services are added as they start. Until its service is
+     * added, a call is answered with facts, as by an older program.
+     */
+    PeerDispatcher dispatchFor(ClusterMember member) {
+        PeerDispatcher calls = new PeerDispatcher(
+                member, PeerCalls.FACTS, whenServed(there -> there.view().facts()));
+        calls.serve(PeerCalls.ANSWERS, whenServed(there -> there.answers().ownLatest()));
+        calls.serve(PeerCalls.MINUTES, whenServed(there -> there.answers().ownMinutes()));
+        dispatcher.complete(calls);
+        return calls;
+    }
+
+    private <R> PeerService<Nothing, R> whenServed(Function<Served, R> report) {
+        return (caller, nothing) -> served.thenApply(report);
     }
 
     @Override
@@ -56,14 +71,7 @@ final class PeerCallHandler implements PeerHandler {
 
     @Override
     public CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline) {
-        for (PeerQuery question : questions) {
-            if (question.matches(request)) {
-                return question.answer(caller, request);
-            }
-        }
-        return served.thenApply(there -> AnswersView.isAskedBy(request)
-                ? there.answers().forPeers(request)
-                : there.view().factsForPeers());
+        return dispatcher.thenCompose(calls -> calls.answer(caller, request));
     }
 
     /** Passes a cancellation on, which {@code thenCompose} would not. */

@@ -56,6 +56,7 @@ import io.raftkms.signer.member.admin.LeadershipCommands;
 import io.raftkms.signer.member.admin.LedgerCommands;
 import io.raftkms.signer.member.admin.MemberRoutes;
 import io.raftkms.signer.member.admin.PageRoutes;
+import io.raftkms.signer.member.admin.PeerCalls;
 import io.raftkms.signer.member.admin.RecoveryCommands;
 import io.raftkms.signer.member.admin.RevokedRelays;
 import io.raftkms.signer.member.admin.SiteDrills;
@@ -72,6 +73,7 @@ import io.raftkms.signer.member.commits.VotingShare;
 import io.raftkms.signer.member.metrics.MetricFamily;
 import io.raftkms.signer.member.metrics.RecentAnswers;
 import io.raftkms.signer.member.metrics.SignerMetrics;
+import io.raftkms.signer.member.peer.PeerDispatcher;
 import io.raftkms.signer.member.signing.ClusterSignatureService;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.DecisionLog;
@@ -231,11 +233,11 @@ public final class SignerNode implements AutoCloseable {
         AppliedIndex applied = new AppliedIndex(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
         RatisClusterMember raft = opened(RatisClusterMember.start(settings, peers, failStop, clock, applied));
         member = raft;
+        PeerDispatcher calls = peers.dispatchFor(member);
         ThresholdKeys shares =
                 opened(new ThresholdKeys(member, keys, applied, data.givenShares(), clock, System::nanoTime, random));
         cosigning.set(shares);
-        ThresholdCommands shareCommands = new ThresholdCommands(shares);
-        peers.serve(shareCommands);
+        calls.serve(PeerCalls.SHARES, shares);
         MemberCertificates certificates = raft.certificates();
         // Not before the member has locked the directory. The next start applies again what is applied after the end of
         // the audit.
@@ -263,7 +265,7 @@ public final class SignerNode implements AutoCloseable {
 
         Membership membership =
                 new Membership(member, settings.members(), Membership.storeFor(configuration), leaderless);
-        peers.serve(membership);
+        calls.serve(PeerCalls.MEMBERS, membership);
         membership.start(checks);
         CertificateWatch certificateWatch = new CertificateWatch(certificates, clock, checks);
         ClockWatch clockWatch = new ClockWatch(member, clock, System::nanoTime, checks);
@@ -295,7 +297,7 @@ public final class SignerNode implements AutoCloseable {
                 member, conditions, run, metrics::guessed, signedGuesses, release::signAhead, clock, System::nanoTime);
         member.beforeHandover(guesses::beforeHandover);
         GuessReturns returns = new GuessReturns(member, guesses::unused, guesses::mayReturnOfEarlierRun);
-        peers.serve(returns);
+        calls.serve(PeerCalls.RETURN_GUESS, returns);
         PeriodicCheck.start(checks, GuessReturns.CHECK_INTERVAL, "the return of guesses", returns::check);
         open.push(() -> {
             guesses.stop();
@@ -355,7 +357,7 @@ public final class SignerNode implements AutoCloseable {
         ExecutorService blocking = Executors.newFixedThreadPool(ADMIN_THREADS, DaemonThreads.named("admin-work"));
         open.push(blocking::shutdownNow);
         RevokedRelays revoked = new RevokedRelays(member, data, blocking);
-        peers.serve(revoked);
+        calls.serve(PeerCalls.REVOKED_RELAYS, revoked);
         PeriodicCheck.start(checks, RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
         RelayedRequests relayed = new RelayedRequests(
                 signatures, revoked::whyBarred, key -> keys.find(key).isPresent(), events, System::nanoTime);
@@ -385,7 +387,7 @@ public final class SignerNode implements AutoCloseable {
                 ticks,
                 System::nanoTime);
         drills.useSite(configuration.cluster());
-        peers.serve(drills);
+        calls.serve(PeerCalls.DRILL, drills);
 
         // What this member tells the others and its operator.
         AtomicReference<List<String>> strays = new AtomicReference<>(List.of());
@@ -503,7 +505,8 @@ public final class SignerNode implements AutoCloseable {
                 metrics,
                 List.of(
                         new CommandForwarding(member, view),
-                        router -> peers.serve(new ForwardedCommands(member, commands, router, forwarded)),
+                        router -> calls.serve(
+                                PeerCalls.COMMAND, new ForwardedCommands(member, commands, router, forwarded)),
                         new RecoveryCommands(member, commands, settings.clusterId(), keys::ids),
                         commands,
                         new ConfirmCommands(member, commands, confirmations),
@@ -521,7 +524,7 @@ public final class SignerNode implements AutoCloseable {
                                 clock),
                         new GuessCommands(member, commands, run, signedGuesses::provesUnsigned),
                         new GroupCommands(member, view, shares.status()::whyNeeded),
-                        shareCommands,
+                        new ThresholdCommands(shares),
                         revoked,
                         new UpgradeCommands(member, commands, KnownVersions.newest()),
                         new LeadershipCommands(member, view, drain),

@@ -2,7 +2,6 @@ package io.raftkms.signer.member.threshold;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.MessageLite;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -17,13 +16,17 @@ import io.raftkms.signer.common.key.ThresholdKey;
 import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.peer.Codec;
+import io.raftkms.signer.member.peer.Marker;
+import io.raftkms.signer.member.peer.PeerCall;
+import io.raftkms.signer.member.peer.PeerService;
+import io.raftkms.signer.member.peer.Right;
 import io.raftkms.signer.member.threshold.ShareRule.ShareRefusal;
 import io.raftkms.signer.member.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.member.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.member.threshold.wire.ShareWire.Reply;
 import io.raftkms.signer.member.threshold.wire.ShareWire.Sign;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -32,7 +35,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -46,12 +48,22 @@ import org.slf4j.LoggerFactory;
  * The threshold keys of a running member: it signs with them, answers the other members' calls about them, and renews
  * their shares. Every member has this, because one with a whole key must answer too.
  */
-public final class ThresholdKeys implements ThresholdKey.Cosigning, AutoCloseable {
+public final class ThresholdKeys implements ThresholdKey.Cosigning, PeerService<Call, Reply>, AutoCloseable {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
     /** Begins calls and replies. A member of an older version answers with its facts instead. */
-    private static final ByteString MARKER = ByteString.copyFromUtf8("threshold\n");
+    private static final Marker MARKER = Marker.beforeOptionalBody("threshold\n");
+
+    /** Everything that members ask each other about threshold keys. */
+    public static final PeerCall<Call, Reply> CALL = new PeerCall<>(
+            "shares",
+            MARKER,
+            new Codec<>(Call::toByteArray, ThresholdKeys::readCall),
+            new Codec<>(reply -> MARKER.before(reply.toByteArray()), ThresholdKeys::readReply),
+            Right.voterWithKeys(caller -> refusal("it does not know " + caller.name() + " as a member that signs")),
+            refusal("it cannot read the call"));
+
+    private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
     /** The record of shares is forced to disk with every so many checks. */
     private static final int FORCE_EVERY = 5;
 
@@ -161,42 +173,40 @@ public final class ThresholdKeys implements ThresholdKey.Cosigning, AutoCloseabl
     }
 
     private CompletableFuture<Reply> call(MemberId to, Call call, Duration deadline) {
-        if (to.equals(member.self())) {
-            return answer(to, call);
-        }
-        return member.callStatus(to, marked(call), deadline).thenApply(bytes -> {
-            try {
-                return isCall(bytes) ? Reply.parseFrom(unmarked(bytes)) : Reply.getDefaultInstance();
-            } catch (InvalidProtocolBufferException e) {
-                throw new CompletionException(e);
-            }
-        });
+        return to.equals(member.self()) ? CALL.askSelf(member, call, this) : CALL.ask(member, to, call, deadline);
     }
 
-    /** Whether a status call of another member is about a threshold key. */
-    public static boolean isCall(byte[] request) {
-        return request.length >= MARKER.size() && MARKER.equals(ByteString.copyFrom(request, 0, MARKER.size()));
-    }
-
-    private static byte[] marked(MessageLite message) {
-        return MARKER.concat(message.toByteString()).toByteArray();
-    }
-
-    private static ByteBuffer unmarked(byte[] bytes) {
-        return ByteBuffer.wrap(bytes, MARKER.size(), bytes.length - MARKER.size());
-    }
-
-    /** Answers a call for which {@link #isCall} is true. The future never fails. */
-    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
+    private static Call readCall(byte[] body) {
         try {
-            return answer(caller, Call.parseFrom(unmarked(request))).thenApply(ThresholdKeys::marked);
+            return Call.parseFrom(body);
         } catch (InvalidProtocolBufferException e) {
-            return CompletableFuture.completedFuture(marked(
-                    Reply.newBuilder().setRefusal("it cannot read the call").build()));
+            throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
 
-    private CompletableFuture<Reply> answer(MemberId caller, Call call) {
+    private static Reply readReply(byte[] bytes) {
+        try {
+            return MARKER.begins(bytes) ? Reply.parseFrom(MARKER.bodyOf(bytes)) : Reply.getDefaultInstance();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static Reply refusal(String why) {
+        return Reply.newBuilder().setRefusal(why).build();
+    }
+
+    /** A caller that is refused still learns what this member holds. */
+    @Override
+    public Reply completeRefusal(Call call, Reply refusal) {
+        return refusal.toBuilder()
+                .setHolding(holding(find(call.getPublicKey())))
+                .build();
+    }
+
+    /** The future never fails. */
+    @Override
+    public CompletableFuture<Reply> answer(MemberId caller, Call call) {
         Optional<VerifiedKey> key = find(call.getPublicKey());
         return CompletableFuture.completedFuture(call)
                 .thenCompose(asked -> carryOut(caller, key, asked))
@@ -211,9 +221,6 @@ public final class ThresholdKeys implements ThresholdKey.Cosigning, AutoCloseabl
     }
 
     private CompletableFuture<Reply.Builder> carryOut(MemberId caller, Optional<VerifiedKey> key, Call call) {
-        ShareRefusal.unless(
-                !caller.isWitness() && member.group().voters().contains(caller),
-                "it does not know " + caller.name() + " as a member that signs");
         Reply.Builder reply = Reply.newBuilder();
         if (call.hasOffer() && call.getOffer().getCount() == 0) {
             key.filter(one -> one.share().isEmpty())

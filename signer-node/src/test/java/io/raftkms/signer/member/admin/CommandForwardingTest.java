@@ -15,8 +15,7 @@ import io.raftkms.signer.member.admin.AdminApi.LowerRequest;
 import io.raftkms.signer.member.admin.AdminApi.PauseRequest;
 import io.raftkms.signer.member.admin.AdminApi.TransferReport;
 import io.raftkms.signer.member.admin.AdminApi.TransferRequest;
-import io.raftkms.signer.member.admin.AdminRoutes.AdminReply;
-import io.raftkms.signer.member.admin.CommandForwarding.ForwardedCommand;
+import io.raftkms.signer.member.admin.PeerCalls.ForwardedCommand;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -55,12 +54,13 @@ class CommandForwardingTest {
 
     @Test
     void answerOfTheLeaderComesBack() {
-        answer(AdminRoutes.OK, new TransferReport("c", 5));
+        answer(AdminReply.OK, new TransferReport("c", 5));
 
         TransferReport report = client.post("/v1/transfer", new TransferRequest("c"), TransferReport.class);
 
         assertThat(report).isEqualTo(new TransferReport("c", 5));
-        ForwardedCommand asked = ForwardedCommand.read(onlyCall().request()).orElseThrow();
+        ForwardedCommand asked =
+                AdminJson.read(PeerCalls.COMMAND.marker().bodyOf(onlyCall().request()), ForwardedCommand.class);
         assertThat(asked.path()).isEqualTo("/v1/transfer");
         assertThat(AdminJson.read(asked.body(), TransferRequest.class)).isEqualTo(new TransferRequest("c"));
     }
@@ -68,7 +68,7 @@ class CommandForwardingTest {
     @Test
     void refusalKeepsItsCodeAndText() {
         answer(
-                AdminRoutes.CONFLICT,
+                AdminReply.CONFLICT,
                 FailureReport.of(new CommandException(MessageCode.PAUSE_REFUSED, "no key is enrolled")));
 
         Failure refusal = refused("/v1/pause", PAUSE);
@@ -100,7 +100,7 @@ class CommandForwardingTest {
 
     @Test
     void markIsLoweredOnlyOnTheLeadersHost() {
-        answer(AdminRoutes.OK, "must not be asked");
+        answer(AdminReply.OK, "must not be asked");
 
         Failure refusal =
                 refused("/v1/state/lower", new LowerRequest("chain-1", null, 5L, null, null, false, "new chain"));

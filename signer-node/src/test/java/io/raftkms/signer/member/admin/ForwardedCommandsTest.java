@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.EnrolRequest;
@@ -16,9 +17,8 @@ import io.raftkms.signer.member.admin.AdminApi.FailureReport;
 import io.raftkms.signer.member.admin.AdminApi.ImportRequest;
 import io.raftkms.signer.member.admin.AdminApi.PauseRequest;
 import io.raftkms.signer.member.admin.AdminApi.ResumeRequest;
-import io.raftkms.signer.member.admin.AdminRoutes.AdminReply;
-import io.raftkms.signer.member.admin.CommandForwarding.ForwardedCommand;
 import io.raftkms.signer.member.admin.CommandForwarding.ForwardedCommands;
+import io.raftkms.signer.member.admin.PeerCalls.ForwardedCommand;
 import io.vertx.core.Vertx;
 import io.vertx.ext.web.Router;
 import java.nio.charset.StandardCharsets;
@@ -154,12 +154,8 @@ class ForwardedCommandsTest {
     }
 
     @Test
-    void onlyStatusCallsWithTheMarkerAreCommands() {
-        assertThat(forwarded.matches(new byte[0])).isFalse();
-        assertThat(forwarded.matches("answers".getBytes(StandardCharsets.US_ASCII)))
-                .isFalse();
+    void unreadableCommandIsNotTaken() {
         byte[] nonsense = "command {".getBytes(StandardCharsets.US_ASCII);
-        assertThat(forwarded.matches(nonsense)).isTrue();
         assertNotTaken(reply(FakeMember.B, nonsense));
     }
 
@@ -169,10 +165,16 @@ class ForwardedCommandsTest {
     }
 
     private AdminReply ask(MemberId from, String path, Object body) {
-        return reply(from, new ForwardedCommand(path, AdminJson.bytes(body)).encoded());
+        return reply(
+                from,
+                ("command " + AdminJson.text(new ForwardedCommand(path, AdminJson.bytes(body))))
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
     private AdminReply reply(MemberId from, byte[] request) {
-        return AdminJson.read(forwarded.answer(from, request).join(), AdminReply.class);
+        return AdminJson.read(
+                ServedCall.answer(member, PeerCalls.COMMAND, forwarded, from, request)
+                        .join(),
+                AdminReply.class);
     }
 }

@@ -18,15 +18,17 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.ServedCall;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class GuessReturnsTest {
-    private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
     private static final Guess OWN = guessOf(FakeMember.SELF);
 
     private final List<Command.Return> givenUp = new ArrayList<>();
@@ -59,11 +61,7 @@ class GuessReturnsTest {
         FakeMember.Call again = follower.statusCalls.get(1);
         assertThat(again.to()).isEqualTo(FakeMember.B);
         FakeMember leader = leaderWith(OWN);
-        assertThat(returnsOf(leader).matches(again.request())).isTrue();
-        again.reply()
-                .complete(returnsOf(leader)
-                        .answer(FakeMember.SELF, again.request())
-                        .join());
+        again.reply().complete(answer(leader, FakeMember.SELF, again.request()).join());
         assertThat(open(leader)).isEmpty();
         follower.commit(new Command.Return(KEY, OWN));
         returns.check();
@@ -77,9 +75,7 @@ class GuessReturnsTest {
         proven.add(other);
 
         returnsOf(leader).check();
-        returnsOf(leader)
-                .answer(FakeMember.C, request(new Command.Return(KEY, other)))
-                .join();
+        answer(leader, FakeMember.C, request(new Command.Return(KEY, other))).join();
 
         assertThat(leader.submitted).isEmpty();
         assertThat(open(leader)).containsExactly(other);
@@ -89,9 +85,8 @@ class GuessReturnsTest {
     void theLeaderTakesNothingButReturns() {
         FakeMember leader = leaderWith(OWN);
 
-        returnsOf(leader).answer(FakeMember.B, request(new Command.Seal(KEY))).join();
-        returnsOf(leader)
-                .answer(FakeMember.B, ByteString.copyFromUtf8("return nonsense").toByteArray())
+        answer(leader, FakeMember.B, request(new Command.Seal(KEY))).join();
+        answer(leader, FakeMember.B, ByteString.copyFromUtf8("return nonsense").toByteArray())
                 .join();
 
         assertThat(leader.submitted).isEmpty();
@@ -106,6 +101,10 @@ class GuessReturnsTest {
         returnsOf(leader).check();
 
         assertThat(open(leader)).containsExactly(OWN);
+    }
+
+    private CompletableFuture<byte[]> answer(FakeMember leader, MemberId caller, byte[] request) {
+        return ServedCall.answer(leader, PeerCalls.RETURN_GUESS, returnsOf(leader), caller, request);
     }
 
     private GuessReturns returnsOf(FakeMember member) {
@@ -134,7 +133,7 @@ class GuessReturnsTest {
         return member.ledger().key(KEY).orElseThrow().guesses();
     }
 
-    private static Guess guessOf(MemberId maker) {
+    static Guess guessOf(MemberId maker) {
         return new Guess(new HeightRoundStep(5, 0, Step.PRECOMMIT), maker.toString(), 7, 3);
     }
 

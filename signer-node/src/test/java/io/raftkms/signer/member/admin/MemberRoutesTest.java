@@ -3,7 +3,6 @@ package io.raftkms.signer.member.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.FakeMember;
-import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.AdminApi.ProcessReport;
 import io.raftkms.signer.member.metrics.RecentAnswers;
@@ -23,11 +22,8 @@ class MemberRoutesTest {
     }
 
     @Test
-    void statusCallAsksForAnswersOnlyWithItsMarker() {
-        assertThat(AnswersView.isAskedBy(new byte[0])).isFalse();
-        byte[] marker = "answers".getBytes(java.nio.charset.StandardCharsets.US_ASCII);
-        assertThat(AnswersView.isAskedBy(marker)).isTrue();
-        AnswersReport.Member own = AdminJson.read(answers.forPeers(marker), AnswersReport.Member.class);
+    void ownAnswersNameTheMemberAndItsStart() {
+        AnswersReport.Member own = answers.ownLatest();
         assertThat(own.name()).isEqualTo(FakeMember.SELF.name());
         assertThat(own.start()).isNotBlank();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.member.admin.RevokedRelays.RevokeReport;
 import io.raftkms.signer.member.admin.RevokedRelays.RevokeRequest;
 import java.io.IOException;
@@ -57,7 +58,12 @@ class RevokedRelaysTest {
         Files.writeString(data.resolve("revoked-relays"), "own\r\n");
         RevokedRelays revoked = started();
 
-        byte[] reply = revoked.answer(FakeMember.B, "revoked-relays\ntheirs".getBytes(StandardCharsets.US_ASCII))
+        byte[] reply = ServedCall.answer(
+                        member,
+                        PeerCalls.REVOKED_RELAYS,
+                        revoked,
+                        FakeMember.B,
+                        "revoked-relays\ntheirs".getBytes(StandardCharsets.US_ASCII))
                 .join();
 
         assertThat(reply).isEqualTo(STORED);

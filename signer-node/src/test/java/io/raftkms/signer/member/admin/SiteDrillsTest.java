@@ -7,11 +7,13 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.Silence;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
+import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
-import io.raftkms.signer.member.admin.SiteDrills.Step;
-import io.raftkms.signer.member.admin.SiteDrills.StepReply;
+import io.raftkms.signer.member.admin.PeerCalls.DrillReply;
+import io.raftkms.signer.member.admin.PeerCalls.DrillStep;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,13 +96,16 @@ class SiteDrillsTest {
         assertThat(SiteWarnings.of(report)).singleElement().asString().startsWith("only member a is left with the key");
     }
 
-    private static Step step(String drill, boolean begin, long seconds, String... members) {
-        return new Step(drill, "fra", List.of(members), seconds, begin);
+    private static DrillStep step(String drill, boolean begin, long seconds, String... members) {
+        return new DrillStep(drill, "fra", List.of(members), seconds, begin);
     }
 
-    private StepReply ask(MemberId caller, Step step) {
-        assertThat(drills.matches(step.encoded())).isTrue();
-        return AdminJson.read(drills.answer(caller, step.encoded()).join(), StepReply.class);
+    private DrillReply ask(MemberId caller, DrillStep step) {
+        byte[] request = ("drill " + AdminJson.text(step)).getBytes(StandardCharsets.UTF_8);
+        return AdminJson.read(
+                ServedCall.answer(member, PeerCalls.DRILL, drills, caller, request)
+                        .join(),
+                DrillReply.class);
     }
 
     private static ClusterReport report(ClusterReport.Member... members) {

@@ -7,6 +7,8 @@ import io.raftkms.consensus.MemberSettings;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
+import io.raftkms.signer.member.admin.PeerCalls.NewestMembership;
+import io.raftkms.signer.member.admin.PeerCalls.Nothing;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +26,7 @@ class NodeMembershipTest {
     @Test
     void memberWithoutALeaderAdmitsThoseThatWereAddedMeanwhile() {
         member.heardLeader(Duration.ofSeconds(9));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new Membership.NewestMembership(7, NEWEST)));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new NewestMembership(7, NEWEST)));
 
         membership.askWithoutLeader();
 
@@ -35,7 +37,7 @@ class NodeMembershipTest {
     void answersWithoutNewsChangeNothing() {
         member.heardLeader(Duration.ofSeconds(9));
         member.answerStatus(FakeMember.B, AdminJson.bytes(new MemberFacts("older", List.of(), List.of())));
-        member.answerStatus(FakeMember.C, AdminJson.bytes(new Membership.NewestMembership(0, NEWEST)));
+        member.answerStatus(FakeMember.C, AdminJson.bytes(new NewestMembership(0, NEWEST)));
 
         membership.askWithoutLeader();
 
@@ -46,7 +48,7 @@ class NodeMembershipTest {
     @Test
     void membershipWithoutThisMemberIsNoNews() {
         member.heardLeader(Duration.ofSeconds(9));
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new Membership.NewestMembership(7, List.of(D.toString()))));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new NewestMembership(7, List.of(D.toString()))));
 
         membership.askWithoutLeader();
 
@@ -62,8 +64,8 @@ class NodeMembershipTest {
 
     @Test
     void namesTheMembersToOthers() {
-        Membership.NewestMembership newest =
-                AdminJson.read(membership.answer(FakeMember.B, new byte[0]).join(), Membership.NewestMembership.class);
+        NewestMembership newest =
+                membership.answer(FakeMember.B, Nothing.NOTHING).join();
 
         assertThat(newest.entry()).isZero();
         assertThat(newest.members())

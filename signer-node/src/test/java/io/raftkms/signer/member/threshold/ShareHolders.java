@@ -24,6 +24,7 @@ import io.raftkms.protocol.threshold.Frost.Nonces;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.common.key.Passphrases;
 import io.raftkms.signer.common.key.SecretFile;
@@ -184,7 +185,12 @@ final class ShareHolders implements AutoCloseable {
             ended = to.ended;
             running = to.keys;
         }
-        return running.answer(from, MARKER.concat(call.toByteString()).toByteArray())
+        return ServedCall.answer(
+                        to.connected(),
+                        ThresholdKeys.CALL,
+                        running,
+                        from,
+                        MARKER.concat(call.toByteString()).toByteArray())
                 .applyToEither(ended, bytes -> {
                     try {
                         return Reply.parseFrom(ByteString.copyFrom(bytes).substring(MARKER.size()));
@@ -285,7 +291,7 @@ final class ShareHolders implements AutoCloseable {
         }
 
         /** The fake member, with this one's id and the others around it. */
-        private ClusterMember connected() {
+        ClusterMember connected() {
             return (ClusterMember) Proxy.newProxyInstance(
                     ClusterMember.class.getClassLoader(),
                     new Class<?>[] {ClusterMember.class},

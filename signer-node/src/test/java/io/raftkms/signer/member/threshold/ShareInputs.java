@@ -5,6 +5,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
+import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.member.threshold.wire.ShareWire.Call;
 import java.io.IOException;
@@ -40,10 +41,12 @@ public final class ShareInputs {
                 .concat(ByteString.copyFrom(bytes))
                 .concat(key.toByteString())
                 .toByteArray();
-        members()
-                .get("b")
-                .keys
-                .answer(members().get("a").id, request)
+        ServedCall.answer(
+                        members().get("b").connected(),
+                        ThresholdKeys.CALL,
+                        members().get("b").keys,
+                        members().get("a").id,
+                        request)
                 .get(ShareHolders.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
