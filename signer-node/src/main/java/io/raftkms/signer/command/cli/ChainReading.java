@@ -152,7 +152,7 @@ final class ChainReading {
 
     private static Optional<String> wouldHalt(ChainRpc rpc, HeightRoundStep mark, Optional<String> address)
             throws IOException, InterruptedException {
-        if (address.isEmpty() || rpc.validators().share(List.of(address.get())) < 1.0 / 3) {
+        if (address.isEmpty() || !rpc.validators().needs(List.of(address.get()))) {
             return Optional.empty();
         }
         return Optional.of("this validator has a third of the voting power or more, so chain " + rpc.chainId()

@@ -4,6 +4,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.config.ChainSettings;
 import io.raftkms.signer.common.rpc.ChainRpc;
+import io.raftkms.signer.common.rpc.ValidatorSet;
 import io.raftkms.signer.member.signing.VotingPower;
 import java.io.IOException;
 import java.net.URI;
@@ -42,11 +43,7 @@ public final class VotingShare implements VotingPower {
     /** Made anew when {@code rpc} changes, so that a corrected address is asked at once. */
     private record Source(List<URI> addresses, ChainRpc rpc, RetryPause retry) {}
 
-    private record Share(Source source, double part, long readNanos) {
-        boolean isThird() {
-            return part >= 1.0 / 3;
-        }
-    }
+    private record Share(Source source, double part, boolean isThird, long readNanos) {}
 
     /** @param configured chains of this member's configuration; a reload changes them */
     public VotingShare(Supplier<List<ChainSettings>> configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime) {
@@ -113,7 +110,8 @@ public final class VotingShare implements VotingPower {
                 .map(key -> ConsensusAddress.of(key.publicKey()).hex())
                 .collect(Collectors.toSet());
         try {
-            Share share = new Share(source, source.rpc().validators().share(own), nanoTime.getAsLong());
+            ValidatorSet validators = source.rpc().validators();
+            Share share = new Share(source, validators.share(own), validators.needs(own), nanoTime.getAsLong());
             if (share.isThird()
                     && (shares.get(chain) == null || !shares.get(chain).isThird())) {
                 LOG.warn("{}", warning(chain, share));
