@@ -24,6 +24,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.FailureText;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.metrics.SignerMetrics.PhaseTotals;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -472,8 +473,7 @@ final class BenchCommand extends NodeCommand {
             Map<String, PhaseTotals.Total> sums = new LinkedHashMap<>();
             for (Configuration member : members) {
                 try (AdminClient client = new AdminClient(member.admin().socket())) {
-                    for (PhaseTotals.Total one :
-                            client.get("/v1/phases", PhaseTotals.class).phases()) {
+                    for (PhaseTotals.Total one : client.get(AdminRoute.PHASES).phases()) {
                         sums.merge(
                                 one.phase(),
                                 one,

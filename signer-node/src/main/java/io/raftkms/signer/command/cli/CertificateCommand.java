@@ -22,6 +22,7 @@ import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.CertificateReport;
 import io.raftkms.signer.member.admin.AdminApi.ReloadReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.FileAlreadyExistsException;
@@ -77,7 +78,7 @@ public final class CertificateCommand extends CommandGroup {
 
         @Override
         protected CertificateReport ask(MemberConnection connection) {
-            return connection.get("/v1/certificates", CertificateReport.class);
+            return connection.get(AdminRoute.CERTIFICATES);
         }
 
         @Override

@@ -16,6 +16,7 @@ import io.raftkms.signer.member.admin.AdminApi.TransferReport;
 import io.raftkms.signer.member.admin.AdminApi.TransferRequest;
 import io.raftkms.signer.member.admin.AdminApi.UpgradeReport;
 import io.raftkms.signer.member.admin.AdminApi.UpgradeRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -68,9 +69,8 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected TransferReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    "/v1/transfer",
+                    AdminRoute.TRANSFER,
                     new TransferRequest(to),
-                    TransferReport.class,
                     file -> "raftkms cluster transfer -c " + file + (to == null ? "" : " --to " + Text.shellWord(to)));
         }
 
@@ -91,16 +91,16 @@ public final class ClusterCommand extends CommandGroup {
                 "32:leadership did not move"
             })
     abstract static class DrainingCommand extends MemberCommand<DrainReport> {
-        private final String path;
+        private final AdminRoute<Request, DrainReport> route;
 
-        DrainingCommand(Environment environment, String path) {
+        DrainingCommand(Environment environment, AdminRoute<Request, DrainReport> route) {
             super(environment);
-            this.path = path;
+            this.route = route;
         }
 
         @Override
         protected DrainReport ask(MemberConnection connection) {
-            return connection.post(path, new Request(), DrainReport.class);
+            return connection.call(route, new Request());
         }
 
         @Override
@@ -118,7 +118,7 @@ public final class ClusterCommand extends CommandGroup {
                             + " election until it is undrained, even after a restart. It keeps voting and signing.")
     static final class ClusterDrainCommand extends DrainingCommand {
         ClusterDrainCommand(Environment environment) {
-            super(environment, "/v1/drain");
+            super(environment, AdminRoute.DRAIN);
         }
     }
 
@@ -126,7 +126,7 @@ public final class ClusterCommand extends CommandGroup {
     @Command(name = "undrain", description = "Let this member stand for election again.")
     static final class ClusterUndrainCommand extends DrainingCommand {
         ClusterUndrainCommand(Environment environment) {
-            super(environment, "/v1/undrain");
+            super(environment, AdminRoute.UNDRAIN);
         }
     }
 
@@ -154,9 +154,8 @@ public final class ClusterCommand extends CommandGroup {
         @Override
         protected UpgradeReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    "/v1/group/finalize-upgrade",
+                    AdminRoute.FINALIZE_UPGRADE,
                     new UpgradeRequest(),
-                    UpgradeReport.class,
                     file -> "raftkms cluster finalize-upgrade -c " + file);
         }
 

@@ -5,7 +5,7 @@ import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.ExitCode;
-import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ChainStatus;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ConfigurationPaths;
@@ -158,7 +158,7 @@ final class ClusterStatus {
         }
 
         private static List<String> page(MemberConnection connection) {
-            return TopPage.of(connection.status(), connection.get("/v1/answers", AnswersReport.class));
+            return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS));
         }
     }
 }

@@ -14,7 +14,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.member.admin.AdminApi.ProcessReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -103,8 +103,7 @@ public final class DoctorCommand extends BaseCommand {
     private Optional<RunningMember> running(Configuration configuration, List<Finding> findings) {
         try (MemberConnection connection = new MemberConnection(configuration, err())) {
             return Optional.of(new RunningMember(
-                    connection.status(),
-                    connection.get("/v1/process", ProcessReport.class).pid()));
+                    connection.status(), connection.get(AdminRoute.PROCESS).pid()));
         } catch (CommandException silent) {
             if (silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
                 findings.add(Finding.warn(

@@ -6,10 +6,9 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.AdminApi.ProcessReport;
 import io.raftkms.signer.member.admin.AdminApi.Request;
-import io.raftkms.signer.member.admin.AdminApi.StepDownReport;
-import io.raftkms.signer.member.admin.AdminApi.TransferReport;
 import io.raftkms.signer.member.admin.AdminApi.TransferRequest;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.MemberRoutes;
 import java.io.PrintWriter;
@@ -141,9 +140,9 @@ final class FailoverDrill {
         AdminClient asked = leader.or(() -> members.client(before.self())).orElseThrow();
         try {
             switch (settings.kind()) {
-                case TRANSFER -> asked.post("/v1/transfer", new TransferRequest(null), TransferReport.class);
-                case STEP_DOWN -> asked.post("/v1/step-down", new Request(), StepDownReport.class);
-                case KILL -> kill(asked.get("/v1/process", ProcessReport.class));
+                case TRANSFER -> asked.call(AdminRoute.TRANSFER, new TransferRequest(null));
+                case STEP_DOWN -> asked.call(AdminRoute.STEP_DOWN, new Request());
+                case KILL -> kill(asked.get(AdminRoute.PROCESS));
             }
             return true;
         } catch (CommandException failed) {

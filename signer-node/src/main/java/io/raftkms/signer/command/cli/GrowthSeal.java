@@ -8,6 +8,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.ExportReport;
 import io.raftkms.signer.member.admin.AdminApi.ExportRequest;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import java.io.IOException;
@@ -83,7 +84,7 @@ final class GrowthSeal {
     /** Before the first key is sealed, so that no growth stops halfway. */
     private void requireConfirmed(LedgerReport.Key key) {
         if (key.unconfirmed() != null) {
-            connection.post("/v1/state/export/check", export(key), ExportRequest.class);
+            connection.call(AdminRoute.CHECK_EXPORT, export(key));
         }
     }
 
@@ -135,8 +136,7 @@ final class GrowthSeal {
         try {
             for (LedgerReport.Key key : keys) {
                 handover.recordIntentToSeal(key);
-                ExportReport sealed =
-                        connection.onLeader("/v1/state/export", export(key), ExportReport.class, file -> AGAIN);
+                ExportReport sealed = connection.onLeader(AdminRoute.EXPORT, export(key), file -> AGAIN);
                 done.add(new Handover.Key(
                         key.chainId(),
                         key.publicKey(),

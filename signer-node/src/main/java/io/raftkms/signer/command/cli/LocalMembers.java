@@ -8,6 +8,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import java.util.LinkedHashMap;
@@ -34,7 +35,7 @@ final class LocalMembers implements AutoCloseable {
     LocalMembers(Configuration given) {
         AdminClient client = new AdminClient(given.admin().socket());
         try {
-            ClusterReport report = client.get("/api/status", ClusterReport.class);
+            ClusterReport report = client.get(AdminRoute.STATUS);
             clients.put(report.self(), client);
             for (ClusterReport.Member member : report.members()) {
                 if (!member.name().equals(report.self())) {
@@ -76,22 +77,22 @@ final class LocalMembers implements AutoCloseable {
     }
 
     Optional<ClusterReport> status(String name) {
-        return ask(clients.get(name), client -> client.get("/api/status", ClusterReport.class));
+        return ask(clients.get(name), client -> client.get(AdminRoute.STATUS));
     }
 
     /** The latest votes and proposals that members answered: each knows those of every member that it can reach. */
     Optional<AnswersReport> answers() {
-        return first("/v1/answers", AnswersReport.class);
+        return first(AdminRoute.ANSWERS);
     }
 
     Optional<LedgerReport> ledger() {
-        return first("/v1/state", LedgerReport.class);
+        return first(AdminRoute.STATE);
     }
 
     /** The report of the first member that answers. */
-    private <T> Optional<T> first(String path, Class<T> type) {
+    private <T> Optional<T> first(AdminRoute<Void, T> route) {
         return clients.values().stream()
-                .flatMap(client -> ask(client, one -> one.get(path, type)).stream())
+                .flatMap(client -> ask(client, one -> one.get(route)).stream())
                 .findFirst();
     }
 

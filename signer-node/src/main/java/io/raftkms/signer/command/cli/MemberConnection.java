@@ -9,14 +9,15 @@ import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.ReloadReport;
+import io.raftkms.signer.member.admin.AdminApi.Request;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -49,17 +50,17 @@ final class MemberConnection implements AutoCloseable {
     }
 
     ClusterReport status() {
-        return get("/api/status", ClusterReport.class);
+        return get(AdminRoute.STATUS);
     }
 
     LedgerReport ledger() {
-        return get("/v1/state", LedgerReport.class);
+        return get(AdminRoute.STATE);
     }
 
     /** Asks for a report that any member can give. */
-    <T> T get(String path, Class<T> type) {
+    <T> T get(AdminRoute<Void, T> route) {
         try {
-            return answered(() -> client.get(path, type));
+            return answered(() -> client.get(route));
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.OUTCOME_UNKNOWN) {
@@ -75,13 +76,13 @@ final class MemberConnection implements AutoCloseable {
     }
 
     /** Runs a command that any member accepts. */
-    <T> T post(String path, Object body, Class<T> type) {
-        return answered(() -> client.post(path, body, type));
+    <Q, T> T call(AdminRoute<Q, T> route, Q request) {
+        return answered(() -> client.call(route, request));
     }
 
     /** Lets the member read its configuration again. */
     ReloadReport reload() {
-        return answered(() -> client.post("/v1/reload", Map.of(), ReloadReport.class, RELOAD));
+        return answered(() -> client.call(AdminRoute.RELOAD, new Request(), RELOAD));
     }
 
     /** If the member does not run, names the command that starts this one. */
@@ -108,8 +109,8 @@ final class MemberConnection implements AutoCloseable {
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader, if the leader takes
      *     this command only over its own socket
      */
-    <T> T onLeader(String path, Object body, Class<T> type, UnaryOperator<String> lineFor) {
-        return onLeader(path, body, type, LEADER_WAIT, lineFor);
+    <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, UnaryOperator<String> lineFor) {
+        return onLeader(route, request, LEADER_WAIT, lineFor);
     }
 
     /**
@@ -117,28 +118,28 @@ final class MemberConnection implements AutoCloseable {
      *
      * @param limit how long the command itself may take
      */
-    <T> T onLeader(String path, Object body, Class<T> type, Duration limit, UnaryOperator<String> lineFor) {
+    <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
         awaitLeader();
         try {
-            return answered(() -> client.post(path, body, type, limit.plus(MARGIN)));
+            return answered(() -> client.call(route, request, limit.plus(MARGIN)));
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.NOT_THE_LEADER) {
                 throw failed;
             }
             return siblingConfiguration(configuration, first.detail())
-                    .flatMap(file -> onSocketOf(file, path, body, type, limit))
+                    .flatMap(file -> onSocketOf(file, route, request, limit))
                     .orElseThrow(() -> notTheLeader(first.detail(), lineFor));
         }
     }
 
     /** Asks the leader over its own socket; empty if it does not run there. */
-    private <T> Optional<T> onSocketOf(Path file, String path, Object body, Class<T> type, Duration limit) {
+    private <Q, T> Optional<T> onSocketOf(Path file, AdminRoute<Q, T> route, Q request, Duration limit) {
         if (!(ConfigurationFile.read(file) instanceof ConfigurationReading.Valid valid)) {
             return Optional.empty();
         }
         try (AdminClient leader = new AdminClient(valid.configuration().admin().socket())) {
-            T answer = leader.post(path, body, type, limit.plus(MARGIN));
+            T answer = leader.call(route, request, limit.plus(MARGIN));
             err.println("Ran on the leader, using " + file + ".");
             return Optional.of(answer);
         } catch (CommandException failed) {

@@ -18,6 +18,7 @@ import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.GroupReport;
 import io.raftkms.signer.member.admin.AdminApi.RemoveMemberRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.GroupCommands;
 import java.io.IOException;
@@ -108,9 +109,8 @@ final class MembershipCommands {
         }
 
         /** Changes the membership, on the leader. */
-        final GroupReport change(MemberConnection connection, String path, Object request) {
-            return connection.onLeader(
-                    path, request, GroupReport.class, GroupCommands.LIMIT, file -> secondStep(member(), file));
+        final <Q> GroupReport change(MemberConnection connection, AdminRoute<Q, GroupReport> route, Q request) {
+            return connection.onLeader(route, request, GroupCommands.LIMIT, file -> secondStep(member(), file));
         }
 
         /** The command of the second step, for the configuration file of another member. */
@@ -301,7 +301,7 @@ final class MembershipCommands {
 
         @Override
         void join(MemberConnection connection, JoiningMember joiner) {
-            GroupReport report = change(connection, "/v1/group/add", joiner.request(listener));
+            GroupReport report = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));
             String name = joiner.id().name();
             result.print(
                     report,
@@ -357,10 +357,10 @@ final class MembershipCommands {
             }
             requireOneOfBoth(before, joiner);
             String name = joiner.id().name();
-            GroupReport added = change(connection, "/v1/group/add", joiner.request(listener));
+            GroupReport added = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));
             GroupReport removed = change(
                     connection,
-                    "/v1/group/remove",
+                    AdminRoute.REMOVE_MEMBER,
                     new RemoveMemberRequest(old, listener || joiner.id().isWitness() ? null : name));
             GroupReport report = removed.after(added);
             result.print(
@@ -414,9 +414,8 @@ final class MembershipCommands {
         @Override
         protected GroupReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    "/v1/group/remove",
+                    AdminRoute.REMOVE_MEMBER,
                     new RemoveMemberRequest(name, null),
-                    GroupReport.class,
                     GroupCommands.LIMIT,
                     file -> "raftkms cluster remove " + Text.shellWord(name) + " -c " + file);
         }

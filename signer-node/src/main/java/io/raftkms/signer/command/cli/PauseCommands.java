@@ -4,6 +4,7 @@ import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.PauseReport;
 import io.raftkms.signer.member.admin.AdminApi.PauseRequest;
 import io.raftkms.signer.member.admin.AdminApi.ResumeRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -75,9 +76,8 @@ final class PauseCommands {
         @Override
         protected PauseReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    "/v1/pause",
+                    AdminRoute.PAUSE,
                     new PauseRequest(chainId, publicKey, atHeight),
-                    PauseReport.class,
                     file -> "raftkms pause -c " + file + arguments()
                             + (atHeight == null ? "" : " --at-height " + atHeight));
         }
@@ -103,9 +103,8 @@ final class PauseCommands {
         @Override
         protected PauseReport ask(MemberConnection connection) {
             return connection.onLeader(
-                    "/v1/resume",
+                    AdminRoute.RESUME,
                     new ResumeRequest(chainId, publicKey),
-                    PauseReport.class,
                     file -> "raftkms resume -c " + file + arguments());
         }
     }

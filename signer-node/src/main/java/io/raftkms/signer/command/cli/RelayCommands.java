@@ -20,9 +20,10 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.RevokeReport;
+import io.raftkms.signer.member.admin.AdminApi.RevokeRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.RelayReports.Relay;
-import io.raftkms.signer.member.admin.RevokedRelays.RevokeReport;
-import io.raftkms.signer.member.admin.RevokedRelays.RevokeRequest;
 import io.raftkms.signer.relay.RelayProcess;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -358,7 +359,7 @@ final class RelayCommands {
                     "no member has heard relay " + relay + " in the last minutes"
                             + (heard.isEmpty() ? "" : ", only " + String.join(", ", heard))
                             + "; if the name is right, add --unheard");
-            return connection.post("/v1/relays/revoke", new RevokeRequest(relay), RevokeReport.class);
+            return connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
         }
 
         @Override

@@ -1,9 +1,10 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.signer.member.admin.ThresholdCommands;
-import io.raftkms.signer.member.admin.ThresholdCommands.LoweringRequest;
-import io.raftkms.signer.member.admin.ThresholdCommands.SharesReport;
-import io.raftkms.signer.member.admin.ThresholdCommands.SharesRequest;
+import io.raftkms.signer.member.admin.AdminApi.LoweringRequest;
+import io.raftkms.signer.member.admin.AdminApi.SharesOutcome;
+import io.raftkms.signer.member.admin.AdminApi.SharesReport;
+import io.raftkms.signer.member.admin.AdminApi.SharesRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.threshold.ThresholdKeys.Repaired;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -45,7 +46,7 @@ public final class SharesCommand extends CommandGroup {
 
         @Override
         protected SharesReport ask(MemberConnection connection) {
-            return connection.post("/v1/shares/refresh", new SharesRequest(chainId, null), SharesReport.class);
+            return connection.call(AdminRoute.REFRESH_SHARES, new SharesRequest(chainId, null));
         }
 
         @Override
@@ -84,12 +85,12 @@ public final class SharesCommand extends CommandGroup {
 
         @Override
         protected SharesReport ask(MemberConnection connection) {
-            return connection.post("/v1/shares/repair", new SharesRequest(chainId, name), SharesReport.class);
+            return connection.call(AdminRoute.REPAIR_SHARE, new SharesRequest(chainId, name));
         }
 
         @Override
         protected void print(SharesReport report, PrintWriter out) {
-            for (ThresholdCommands.Outcome key : report.keys()) {
+            for (SharesOutcome key : report.keys()) {
                 Repaired repaired = key.repaired();
                 String helpers = String.join(", ", repaired.helpers());
                 out.print("key " + key.address() + ": ");
@@ -138,10 +139,9 @@ public final class SharesCommand extends CommandGroup {
 
         @Override
         protected SharesReport ask(MemberConnection connection) {
-            return connection.post(
-                    "/v1/shares/accept-lowering",
-                    new LoweringRequest(chainId, position.height(), position.round(), position.step()),
-                    SharesReport.class);
+            return connection.call(
+                    AdminRoute.ACCEPT_LOWERING,
+                    new LoweringRequest(chainId, position.height(), position.round(), position.step()));
         }
 
         @Override

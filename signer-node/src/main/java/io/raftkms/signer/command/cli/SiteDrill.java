@@ -5,12 +5,11 @@ import io.raftkms.signer.command.cli.FailoverDrill.AnswerLog;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
+import io.raftkms.signer.member.admin.AdminApi.SiteRequest;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
-import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.SiteDrills;
-import io.raftkms.signer.member.admin.SiteDrills.LeaderReport;
-import io.raftkms.signer.member.admin.SiteDrills.SiteRequest;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashSet;
@@ -196,7 +195,7 @@ final class SiteDrill {
         String from = leader().orElse(null);
 
         long asking = System.nanoTime();
-        asked.post("/v1/drill/site", new SiteRequest(site, length.toSeconds()), MemberFacts.Drill.class);
+        asked.call(AdminRoute.DRILL_SITE, new SiteRequest(site, length.toSeconds()));
         long began = System.nanoTime() + SiteDrills.LEAD.toNanos();
         // The members began at some moment during the call: until here they are certainly silent.
         long ends = asking + SiteDrills.LEAD.toNanos() + length.toNanos();
@@ -286,13 +285,12 @@ final class SiteDrill {
     }
 
     private Optional<String> leader() {
-        return Optional.ofNullable(
-                asked.get("/v1/drill/leader", LeaderReport.class).leader());
+        return Optional.ofNullable(asked.get(AdminRoute.DRILL_LEADER).leader());
     }
 
     /** Adds the latest answers to the log; returns the members that did not report. */
     private List<String> collect() {
-        AnswersReport report = asked.get("/v1/answers", AnswersReport.class);
+        AnswersReport report = asked.get(AdminRoute.ANSWERS);
         log.add(report, System.nanoTime());
         return report.members().stream()
                 .filter(one -> one.start() == null)

@@ -22,6 +22,7 @@ import io.raftkms.signer.member.admin.AdminApi.LowerRequest;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
 import io.raftkms.signer.member.admin.AdminApi.RecoverReport;
 import io.raftkms.signer.member.admin.AdminApi.RecoverRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.LedgerCommands;
 import java.io.Console;
 import java.io.IOException;
@@ -176,10 +177,7 @@ public final class StateCommand extends CommandGroup {
         protected EnrolmentReport ask(MemberConnection connection) {
             warnIfHalted(connection.configuration());
             return connection.onLeader(
-                    "/v1/state/init",
-                    request(),
-                    EnrolmentReport.class,
-                    file -> "raftkms state init -c " + file + arguments());
+                    AdminRoute.INIT, request(), file -> "raftkms state init -c " + file + arguments());
         }
 
         @Override
@@ -261,8 +259,8 @@ public final class StateCommand extends CommandGroup {
         @Override
         protected MarkReport ask(MemberConnection connection) {
             connection.requireLeader(this::line);
-            connection.onLeader("/v1/state/lower/check", request(null), MarkReport.class, this::line);
-            return connection.onLeader("/v1/state/lower", request(confirm()), MarkReport.class, this::line);
+            connection.onLeader(AdminRoute.CHECK_LOWER, request(null), this::line);
+            return connection.onLeader(AdminRoute.LOWER, request(confirm()), this::line);
         }
 
         private LowerRequest request(String reason) {
@@ -423,7 +421,7 @@ public final class StateCommand extends CommandGroup {
         private RecoverReport recover(
                 MemberConnection connection, String clusterId, List<RecoveryRecord.KeyFloor> keys) {
             return connection.onLeader(
-                    "/v1/state/recover",
+                    AdminRoute.RECOVER,
                     new RecoverRequest(
                             clusterId,
                             keys.stream()
@@ -435,7 +433,6 @@ public final class StateCommand extends CommandGroup {
                                             key.sealed(),
                                             key.floorWithin()))
                                     .toList()),
-                    RecoverReport.class,
                     LIMIT,
                     other -> "raftkms state recover -c " + other + " " + Text.shellWord(file));
         }

@@ -4,9 +4,9 @@ import io.raftkms.signer.command.cli.StateCommand.KeyOption;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.signer.member.admin.ConfirmCommands;
-import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
-import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmRequest;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmReport;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -62,10 +62,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
         String said = "";
         while (true) {
             ConfirmReport report = connection.onLeader(
-                    ConfirmCommands.PATH,
-                    new ConfirmRequest(key.chainId(), key.publicKey(), rpc),
-                    ConfirmReport.class,
-                    this::line);
+                    AdminRoute.CONFIRM, new ConfirmRequest(key.chainId(), key.publicKey(), rpc), this::line);
             if (report.confirmed()) {
                 return report;
             }

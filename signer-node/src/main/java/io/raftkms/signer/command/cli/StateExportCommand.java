@@ -14,6 +14,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.ExportReport;
 import io.raftkms.signer.member.admin.AdminApi.ExportRequest;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,9 +102,8 @@ final class StateExportCommand extends BaseCommand {
                 confirm(connection);
             }
             ExportReport report = connection.onLeader(
-                    "/v1/state/export",
+                    AdminRoute.EXPORT,
                     new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, acceptUnconfirmed),
-                    ExportReport.class,
                     other -> line(other, form));
             write(file, report);
             Written written = new Written(

@@ -7,6 +7,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.FreeReport;
 import io.raftkms.signer.member.admin.AdminApi.FreeRequest;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.Console;
 import java.io.PrintWriter;
 import picocli.CommandLine.Command;
@@ -56,7 +57,7 @@ final class StateFreeCommand extends MemberCommand<FreeReport> {
                     "If this member's disk was ever restored from a backup, or copied, the key can sign twice.%n");
             question.require("never", "Type \"never\" if neither was done since the member died: ", "\"never\"");
         }
-        return connection.post("/v1/state/free", new FreeRequest(key.chainId(), key.publicKey()), FreeReport.class);
+        return connection.call(AdminRoute.FREE, new FreeRequest(key.chainId(), key.publicKey()));
     }
 
     @Override

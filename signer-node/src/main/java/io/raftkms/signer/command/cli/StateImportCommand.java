@@ -17,11 +17,11 @@ import io.raftkms.signer.common.config.ConfigurationReading;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmReport;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmRequest;
 import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.ImportRequest;
-import io.raftkms.signer.member.admin.ConfirmCommands;
-import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
-import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import java.io.Console;
 import java.io.IOException;
 import java.net.URI;
@@ -56,8 +56,6 @@ import picocli.CommandLine.Parameters;
             "32:no leader within 10 s, or the outcome is unknown"
         })
 final class StateImportCommand extends BaseCommand {
-    private static final String PATH = "/v1/state/import";
-
     /** A move takes less than an hour. */
     private static final Duration OLD = Duration.ofDays(1);
 
@@ -127,7 +125,7 @@ final class StateImportCommand extends BaseCommand {
             Optional<Handover.Keys> handedOver = Handover.containing(file, content);
             String to = handedOver.map(Handover.Keys::clusterId).orElse(null);
             Optional<Duration> age = age(content);
-            EnrolmentReport plan = connection.post(PATH, request(content, to, true), EnrolmentReport.class);
+            EnrolmentReport plan = connection.call(AdminRoute.IMPORT, request(content, to, true));
             files.unproven(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()))
                     .ifPresent(text -> say("warning: " + text));
             if (!plan.already()) {
@@ -182,7 +180,7 @@ final class StateImportCommand extends BaseCommand {
                 chain.requireNoVoteAbove(
                         mark, address, false, vote -> "copy the state file that the last one wrote, and import that");
             }
-            return confirmed(connection, connection.onLeader(PATH, request, EnrolmentReport.class, there));
+            return confirmed(connection, connection.onLeader(AdminRoute.IMPORT, request, there));
         }
         WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
         Optional<Long> found = waiting.height();
@@ -191,7 +189,7 @@ final class StateImportCommand extends BaseCommand {
         waiting.check(floor, mark, address);
         // Without another source, the chain waits right after the file's last vote.
         waiting.ask(found.orElse(mark.step() == Step.PRECOMMIT ? mark.height() + 1 : mark.height()));
-        EnrolmentReport report = connection.onLeader(PATH, request, EnrolmentReport.class, there);
+        EnrolmentReport report = connection.onLeader(AdminRoute.IMPORT, request, there);
         say("The file is imported.");
         return report.at(waiting.raise(floor).mark());
     }
@@ -203,10 +201,8 @@ final class StateImportCommand extends BaseCommand {
         }
         List<String> addresses = watch.addresses().stream().map(URI::toString).toList();
         try {
-            ConfirmReport answer = connection.post(
-                    ConfirmCommands.PATH,
-                    new ConfirmRequest(report.chainId(), report.publicKey(), addresses),
-                    ConfirmReport.class);
+            ConfirmReport answer = connection.call(
+                    AdminRoute.CONFIRM, new ConfirmRequest(report.chainId(), report.publicKey(), addresses));
             say(
                     answer.confirmed()
                             ? "The chain has confirmed the mark."
@@ -221,7 +217,7 @@ final class StateImportCommand extends BaseCommand {
     /** The key that the member would enrol from this file. */
     private ConsensusPublicKey publicKey(MemberConnection connection, Given file) {
         return ConsensusPublicKey.ofHex(connection
-                .post(PATH, request(file.content(), null, true), EnrolmentReport.class)
+                .call(AdminRoute.IMPORT, request(file.content(), null, true))
                 .publicKey());
     }
 

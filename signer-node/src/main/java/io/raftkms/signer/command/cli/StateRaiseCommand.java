@@ -7,6 +7,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
 import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.LedgerCommands;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -89,9 +90,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
         chain.warnIfHaltedBelow(
                 mark, enrolled.map(LedgerReport.Key::address), "In that case give --chain-waits, not --height.");
         return connection.onLeader(
-                "/v1/state/raise",
+                AdminRoute.RAISE,
                 RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
-                MarkReport.class,
                 file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
     }
 

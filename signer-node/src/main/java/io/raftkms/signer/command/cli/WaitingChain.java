@@ -9,6 +9,7 @@ import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.message.PositionText;
 import io.raftkms.signer.member.admin.AdminApi.MarkReport;
 import io.raftkms.signer.member.admin.AdminApi.RaiseRequest;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
@@ -165,9 +166,8 @@ final class WaitingChain {
     /** Lets the key sign right above a floor, or right above its mark if that is in the same height. */
     MarkReport raise(HeightRoundStep floor) {
         return connection.onLeader(
-                "/v1/state/raise",
+                AdminRoute.RAISE,
                 RaiseRequest.of(key.chainId(), key.publicKey(), floor, true),
-                MarkReport.class,
                 file -> line(file, floor));
     }
 

@@ -12,8 +12,8 @@ import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.EnrolRequest;
-import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminClient;
+import io.raftkms.signer.member.admin.AdminRoute;
 import io.raftkms.signer.member.admin.ClusterReport;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -136,8 +136,7 @@ public final class DemoCluster implements AutoCloseable {
         while (true) {
             String leader = awaitLeader();
             try (AdminClient client = client(leader)) {
-                client.post(
-                        "/v1/state/init", new EnrolRequest(chainId, null, 1L, null, null, null), EnrolmentReport.class);
+                client.call(AdminRoute.INIT, new EnrolRequest(chainId, null, 1L, null, null, null));
                 return leader;
             } catch (CommandException failed) {
                 // Three members that start on one busy machine may hold more than one election. Repeating an equal
@@ -182,7 +181,7 @@ public final class DemoCluster implements AutoCloseable {
     /** The cluster as this member sees it; empty if the member does not answer. */
     Optional<ClusterReport> report(String name) {
         try (AdminClient client = client(name)) {
-            return Optional.of(client.get("/api/status", ClusterReport.class));
+            return Optional.of(client.get(AdminRoute.STATUS));
         } catch (CommandException notYet) {
             return Optional.empty();
         }

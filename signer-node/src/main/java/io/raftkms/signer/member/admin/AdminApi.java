@@ -19,6 +19,8 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.CommandException.Failure;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.metrics.RecentAnswers.AnswerHistory;
+import io.raftkms.signer.member.threshold.ThresholdKeys.Refreshed;
+import io.raftkms.signer.member.threshold.ThresholdKeys.Repaired;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -31,8 +33,8 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * What the calls of the admin socket take and give, as JSON; {@link AdminRoutes} and the {@link AdminRoutes.RouteGroup
- * groups} have the routes. Each request stands before its report. Everywhere:
+ * What the calls of the admin socket take and give, as JSON; {@code AdminRoute} is the table of routes.
+ * Each request stands before its report. Everywhere:
  *
  * <ul>
  *   <li>{@code publicKey} is lower-case hex; in a request it may be null where the chain has one key.
@@ -79,7 +81,7 @@ public final class AdminApi {
     }
 
     /**
-     * Body of {@code POST /v1/state/init}: exactly one of initialHeight and height is given.
+     * Body of {@code AdminRoute.INIT}: exactly one of initialHeight and height is given.
      *
      * @param initialHeight first height of a new chain
      * @param height the key never signs at or below this height, in any round; with round and step: never at or below that
@@ -89,7 +91,7 @@ public final class AdminApi {
             String chainId, String publicKey, Long initialHeight, Long height, Integer round, String step) {}
 
     /**
-     * Body of {@code POST /v1/state/import}.
+     * Body of {@code AdminRoute.IMPORT}.
      *
      * @param file content of the state file
      * @param dryRun only report what would be done
@@ -162,7 +164,7 @@ public final class AdminApi {
     }
 
     /**
-     * Body of {@code POST /v1/state/export}.
+     * Body of {@code AdminRoute.EXPORT}.
      *
      * @param format name of an {@link io.raftkms.signer.common.export.SealedFile.ExportFormat}
      * @param last whether to seal the key first, so that another signer may continue from the file
@@ -194,7 +196,7 @@ public final class AdminApi {
             byte[] content) {}
 
     /**
-     * Body of {@code POST /v1/state/recover}.
+     * Body of {@code AdminRoute.RECOVER}.
      *
      * @param clusterId the cluster that the recovery was made for
      */
@@ -241,7 +243,7 @@ public final class AdminApi {
     }
 
     /**
-     * Body of {@code POST /v1/state/raise}.
+     * Body of {@code AdminRoute.RAISE}.
      *
      * @param height the new mark: the end of this height or, with round and step, that position
      * @param chainWaits whether the chain is halted right above this position and waits for this validator
@@ -262,7 +264,7 @@ public final class AdminApi {
     }
 
     /**
-     * Body of {@code POST /v1/state/lower}.
+     * Body of {@code AdminRoute.LOWER}.
      *
      * @param height the new mark: the end of this height or, with round and step, that position
      * @param forgetRecent whether to forget the kept reservations, too
@@ -295,7 +297,7 @@ public final class AdminApi {
     }
 
     /**
-     * Body of {@code POST /v1/state/free}.
+     * Body of {@code AdminRoute.FREE}.
      *
      * @param publicKey lower-case hex, null for the only key of the chain
      */
@@ -305,7 +307,7 @@ public final class AdminApi {
     public record FreeReport(String chainId, String publicKey, List<LedgerReport.Mark> freed) {}
 
     /**
-     * Body of {@code POST /v1/pause}.
+     * Body of {@code AdminRoute.PAUSE}.
      *
      * @param chainId null for every enrolled key
      * @param publicKey lower-case hex, null for every key of the chain
@@ -314,7 +316,7 @@ public final class AdminApi {
     public record PauseRequest(String chainId, String publicKey, Long atHeight) {}
 
     /**
-     * Body of {@code POST /v1/resume}.
+     * Body of {@code AdminRoute.RESUME}.
      *
      * @param chainId null for every enrolled key
      * @param publicKey lower-case hex, null for every key of the chain
@@ -329,7 +331,7 @@ public final class AdminApi {
     public record PauseReport(List<LedgerReport.Key> keys, String note) {}
 
     /**
-     * Body of {@code POST /v1/transfer}.
+     * Body of {@code AdminRoute.TRANSFER}.
      *
      * @param to member name, or null for the most up-to-date follower
      */
@@ -409,7 +411,7 @@ public final class AdminApi {
         }
     }
 
-    /** Body of {@code POST /v1/group/finalize-upgrade}: empty, since the upgrade always goes to the next version. */
+    /** Body of {@code AdminRoute.FINALIZE_UPGRADE}: empty, since the upgrade always goes to the next version. */
     public record UpgradeRequest() {}
 
     /**
@@ -422,7 +424,7 @@ public final class AdminApi {
     /**
      * The process that serves the socket.
      *
-     * @param start as {@link MemberRoutes#startOf} reads it; null if it cannot be read
+     * @param start as {@code MemberRoutes.startOf} reads it; null if it cannot be read
      */
     public record ProcessReport(String member, long pid, String start) {}
 
@@ -653,6 +655,53 @@ public final class AdminApi {
          */
         public record LeaderChange(long ageMs, long term, String leader) {}
     }
+
+    /**
+     * Body of {@code AdminRoute.CONFIRM}.
+     *
+     * @param publicKey lower-case hex, null for the only key of the chain
+     * @param rpc addresses to read besides those of the leader's configuration; null for none
+     */
+    public record ConfirmRequest(String chainId, String publicKey, List<String> rpc) {}
+
+    /** @param waiting why the mark is not confirmed yet; null once it is */
+    public record ConfirmReport(
+            String chainId, String publicKey, LedgerReport.Mark mark, boolean confirmed, String waiting) {}
+
+    /** Body of {@code AdminRoute.REVOKE_RELAY}. */
+    public record RevokeRequest(String name) {}
+
+    /**
+     * @param stored the members that refuse the relay now
+     * @param missing the members that did not answer, and get the name when they are back
+     */
+    public record RevokeReport(String name, List<String> stored, List<String> missing) {}
+
+    /**
+     * @param chainId selects the keys of one chain; null for all
+     * @param member the name of the member that gets a share, for a repair
+     */
+    public record SharesRequest(String chainId, String member) {}
+
+    /** The position to which the operator has lowered the mark; the end of the height if round and step are null. */
+    public record LoweringRequest(String chainId, Long height, Integer round, String step) {}
+
+    /** What was done, for each key. */
+    public record SharesReport(List<SharesOutcome> keys) {}
+
+    /**
+     * One of the last three is present.
+     *
+     * @param address of the key, as CometBFT shows it
+     * @param loweredTo the mark above which the member signs again
+     */
+    public record SharesOutcome(String address, Refreshed refreshed, Repaired repaired, String loweredTo) {}
+
+    /** Takes the members of a site away for some seconds. */
+    public record SiteRequest(String site, long seconds) {}
+
+    /** @param leader null unless this member hears a leader that is no witness */
+    public record LeaderReport(String leader, long term) {}
 
     /** The expected failures of an admin call, as they are sent back to the command. */
     public record FailureReport(List<One> failures) {

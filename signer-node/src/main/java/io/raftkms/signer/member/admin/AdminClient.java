@@ -41,6 +41,21 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** @throws CommandException if the member is not running, or answered with an expected failure */
+    public <R> R get(AdminRoute<Void, R> route) {
+        return get(route.path(), route.reply());
+    }
+
+    /** Runs a command; fails as {@link #get(AdminRoute)} does. */
+    public <Q, R> R call(AdminRoute<Q, R> route, Q request) {
+        return post(route.path(), request, route.reply());
+    }
+
+    /** As {@link #call(AdminRoute, Object)}, for commands that may take longer. */
+    public <Q, R> R call(AdminRoute<Q, R> route, Q request, Duration limit) {
+        return post(route.path(), request, route.reply(), limit);
+    }
+
+    /** Asks for any path, whether the table has it or not. Commands use {@link #get(AdminRoute)}. */
     public <T> T get(String path, Class<T> type) {
         return call(HttpMethod.GET, path, Buffer.buffer(), type, ANSWER);
     }

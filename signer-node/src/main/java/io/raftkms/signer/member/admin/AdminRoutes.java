@@ -4,9 +4,7 @@ import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.AdminJson;
 import io.raftkms.signer.member.admin.AdminApi.FailureReport;
-import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.metrics.SignerMetrics;
-import io.raftkms.signer.member.metrics.SignerMetrics.PhaseTotals;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -23,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP routes of a member's admin side.
+ * Serves the routes of a member's admin side: those of the table {@link AdminRoute}, and these.
  *
  * <table>
  * <caption>Routes</caption>
@@ -31,10 +29,7 @@ import org.slf4j.LoggerFactory;
  * <tr><td>GET /readyz</td><td>both</td><td>200 when a vote would be signed on every chain, else 503 and the cause</td></tr>
  * <tr><td>GET /healthz/…, /api/chains/…</td><td>both</td><td>{@link StatusRoutes}</td></tr>
  * <tr><td>GET /metrics</td><td>both</td><td>Prometheus text</td></tr>
- * <tr><td>GET /api/status</td><td>both</td><td>{@link ClusterReport}</td></tr>
  * <tr><td>GET /</td><td>both</td><td>the page of the cluster: {@link PageRoutes}</td></tr>
- * <tr><td>GET /v1/state</td><td>socket</td><td>{@link LedgerReport}</td></tr>
- * <tr><td>GET /v1/phases</td><td>socket</td><td>{@link PhaseTotals}</td></tr>
  * </table>
  *
  * Every GET route also takes HEAD. The socket also serves the routes of every {@link RouteGroup}.
@@ -48,6 +43,9 @@ public final class AdminRoutes {
     static final long MAX_BODY = 256 * 1024;
     /** Under this name, the route of a command has its {@link AdminCommand}. */
     static final String COMMAND = "command";
+
+    /** Under this name, a router says where it is served. */
+    private static final String SERVED = "served";
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminRoutes.class);
 
@@ -77,18 +75,22 @@ public final class AdminRoutes {
     }
 
     Router readOnly() {
+        return reports(AdminRoute.Served.SOCKET_AND_HTTP);
+    }
+
+    private Router reports(AdminRoute.Served served) {
         Router router = health(vertx, () -> view.notReady().map(NotReady::cause), metrics::text);
-        read(router, "/api/status").handler(context -> answer(context, view.report()));
+        router.putMetadata(SERVED, served);
+        get(router, AdminRoute.STATUS, view::report);
         new StatusRoutes(view).addTo(router);
         groups.stream().filter(RouteGroup::readOnly).forEach(group -> group.addTo(router));
         return router;
     }
 
     Router all() {
-        Router router = readOnly();
-        read(router, "/v1/state").handler(context -> answer(context, CompletableFuture.completedFuture(view.ledger())));
-        read(router, "/v1/phases")
-                .handler(context -> answer(context, CompletableFuture.completedFuture(metrics.phases())));
+        Router router = reports(AdminRoute.Served.SOCKET);
+        get(router, AdminRoute.STATE, () -> CompletableFuture.completedFuture(view.ledger()));
+        get(router, AdminRoute.PHASES, () -> CompletableFuture.completedFuture(metrics.phases()));
         router.post().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY));
         groups.stream().filter(group -> !group.readOnly()).forEach(group -> group.addTo(router));
         return router;
@@ -117,10 +119,28 @@ public final class AdminRoutes {
                 notReady.map(why -> "not ready: " + why + "\n").orElse("ready\n"));
     }
 
-    static <T> void post(
-            Router router, String path, Class<T> type, Function<T, ? extends CompletableFuture<?>> command) {
-        AdminCommand<T> whole = new AdminCommand<>(path, type, command);
-        router.post(path).putMetadata(COMMAND, whole).handler(context -> send(context, whole.call(body(context))));
+    static <R> void get(Router router, AdminRoute<Void, R> route, Supplier<CompletableFuture<R>> report) {
+        read(router, route).handler(context -> answer(context, report.get()));
+    }
+
+    static Route read(Router router, AdminRoute<Void, ?> route) {
+        return read(router, pathOn(router, route));
+    }
+
+    static <Q, R> void post(Router router, AdminRoute<Q, R> route, Function<Q, CompletableFuture<R>> command) {
+        AdminCommand<Q> whole = new AdminCommand<>(route.path(), route.request(), command);
+        router.post(pathOn(router, route))
+                .putMetadata(COMMAND, whole)
+                .handler(context -> send(context, whole.call(body(context))));
+    }
+
+    /** @throws IllegalStateException if the router is that of the HTTP port, and the table keeps the route off it */
+    private static String pathOn(Router router, AdminRoute<?, ?> route) {
+        AdminRoute.Served where = router.getMetadata(SERVED);
+        if (where == AdminRoute.Served.SOCKET_AND_HTTP && route.served() != where) {
+            throw new IllegalStateException(route.path() + " may be served only on the socket");
+        }
+        return route.path();
     }
 
     static byte[] body(RoutingContext context) {

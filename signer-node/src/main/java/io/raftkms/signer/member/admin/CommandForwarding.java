@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.ImportRequest;
+import io.raftkms.signer.member.admin.AdminRoute.ForwardedBy;
 import io.raftkms.signer.member.admin.AdminRoutes.AdminCommand;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.admin.PeerCalls.ForwardedCommand;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets operators give commands to any member: passes a call for the leader on to it, over the connection between the
- * members, and hands the leader's answer back unchanged. {@link ForwardingRights} says which commands.
+ * members, and hands the leader's answer back unchanged. {@link AdminRoute} says which commands.
  *
  * <p>If the leader does not take the command, for example because its program is older, this member answers as without
  * forwarding: it names the leader. A command is sent once. If no answer arrives, its outcome is unknown, and only the
@@ -44,22 +45,25 @@ public final class CommandForwarding implements RouteGroup {
     /** Must come before the routes of the commands. */
     @Override
     public void addTo(Router router) {
-        router.post().handler(this::forward);
+        for (AdminRoute<?, ?> route : AdminRoute.ALL) {
+            if (route.method() == AdminRoute.Method.POST) {
+                router.post(route.path()).handler(context -> forward(context, route));
+            }
+        }
     }
 
-    private void forward(RoutingContext context) {
-        String path = context.normalizedPath();
-        Optional<AdminReply> refusal = ForwardingRights.refusalWhileWitnessLeads(member, path);
+    private void forward(RoutingContext context, AdminRoute<?, ?> route) {
+        Optional<AdminReply> refusal = ForwardingRights.refusalWhileWitnessLeads(member, route);
         if (refusal.isPresent()) {
             AdminRoutes.send(context, refusal.get());
             return;
         }
-        Optional<MemberId> leader = ForwardingRights.include(path) ? otherLeader() : Optional.empty();
+        Optional<MemberId> leader = route.forwardedBy() != ForwardedBy.NOBODY ? otherLeader() : Optional.empty();
         if (leader.isEmpty()) {
             context.next();
             return;
         }
-        ForwardedCommand command = new ForwardedCommand(path, AdminRoutes.body(context));
+        ForwardedCommand command = new ForwardedCommand(route.path(), AdminRoutes.body(context));
         Context loop = context.vertx().getOrCreateContext();
         PeerCalls.COMMAND
                 .ask(member, leader.get(), command, LIMIT)
@@ -99,7 +103,6 @@ public final class CommandForwarding implements RouteGroup {
         /** A longer answer does not fit into a call between members, once it is encoded. */
         static final int MAX_ANSWER = 768 * 1024;
 
-        private static final String IMPORT = "/v1/state/import";
         private static final Logger LOG = LoggerFactory.getLogger(ForwardedCommands.class);
         private static final int TOO_LARGE = 413;
 
@@ -116,7 +119,8 @@ public final class CommandForwarding implements RouteGroup {
                 ClusterMember member, LedgerCommands ledger, Router router, BiConsumer<MemberId, String> audit) {
             this.member = member;
             this.router = router;
-            this.importing = new AdminCommand<>(IMPORT, ImportRequest.class, ledger::importUnlessSealed);
+            this.importing = new AdminCommand<>(
+                    AdminRoute.IMPORT.path(), AdminRoute.IMPORT.request(), ledger::importUnlessSealed);
             this.audit = audit;
         }
 
@@ -128,7 +132,7 @@ public final class CommandForwarding implements RouteGroup {
         }
 
         private Optional<AdminCommand<?>> command(String path) {
-            if (path.equals(IMPORT)) {
+            if (path.equals(importing.path())) {
                 return Optional.of(importing);
             }
             for (Route route : router.getRoutes()) {

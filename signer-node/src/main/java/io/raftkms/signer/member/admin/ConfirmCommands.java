@@ -5,6 +5,8 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmReport;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmRequest;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.commits.MarkConfirmations;
@@ -16,28 +18,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets the leader confirm a mark by reading the chain: {@code POST /v1/state/confirm} of {@link ConfirmRequest} to {@link
+ * Lets the leader confirm a mark by reading the chain: {@link AdminRoute#CONFIRM} of {@link ConfirmRequest} to {@link
  * ConfirmReport}. The answer comes when the mark is confirmed, or after a few seconds; the leader then goes on reading,
  * and the call can be repeated.
  */
 public final class ConfirmCommands implements RouteGroup {
-    public static final String PATH = "/v1/state/confirm";
-
     private static final Duration WAIT = Duration.ofSeconds(5);
 
     private final ClusterMember member;
     private final LedgerCommands ledger;
     private final MarkConfirmations confirmations;
-
-    /**
-     * @param publicKey lower-case hex, null for the only key of the chain
-     * @param rpc addresses to read besides those of the leader's configuration; null for none
-     */
-    public record ConfirmRequest(String chainId, String publicKey, List<String> rpc) {}
-
-    /** @param waiting why the mark is not confirmed yet; null once it is */
-    public record ConfirmReport(
-            String chainId, String publicKey, LedgerReport.Mark mark, boolean confirmed, String waiting) {}
 
     public ConfirmCommands(ClusterMember member, LedgerCommands ledger, MarkConfirmations confirmations) {
         this.member = member;
@@ -47,7 +37,7 @@ public final class ConfirmCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, PATH, ConfirmRequest.class, this::confirm);
+        AdminRoutes.post(router, AdminRoute.CONFIRM, this::confirm);
     }
 
     /** Fails with {@link CommandException}. */

@@ -31,7 +31,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Exports, on the leader: {@code POST /v1/state/export} of {@link ExportRequest} to {@link ExportReport}. A file that
+ * Exports, on the leader: {@link AdminRoute#EXPORT} of {@link ExportRequest} to {@link ExportReport}. A file that
  * another signer can read is only ever made from a sealed key. The seal is committed first; repeating the call gives
  * the file again.
  *
@@ -85,8 +85,8 @@ public final class ExportCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/state/export/check", ExportRequest.class, this::check);
-        AdminRoutes.post(router, "/v1/state/export", ExportRequest.class, this::export);
+        AdminRoutes.post(router, AdminRoute.CHECK_EXPORT, this::check);
+        AdminRoutes.post(router, AdminRoute.EXPORT, this::export);
     }
 
     /** Fails if {@link #export} would refuse the key's mark as unconfirmed; changes nothing, and works on any member. */

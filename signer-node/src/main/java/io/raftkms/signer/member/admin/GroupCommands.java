@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
- * Membership changes, on the leader: {@code POST /v1/group/add} of {@link AddMemberRequest} and {@code /remove} of
+ * Membership changes, on the leader: {@link AdminRoute#ADD_MEMBER} of {@link AddMemberRequest} and {@link AdminRoute#REMOVE_MEMBER} of
  * {@link RemoveMemberRequest}, both to {@link GroupReport}. Both may be repeated: a change that is already made has no
  * effect.
  */
@@ -47,8 +47,8 @@ public final class GroupCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/group/add", AddMemberRequest.class, this::add);
-        AdminRoutes.post(router, "/v1/group/remove", RemoveMemberRequest.class, this::remove);
+        AdminRoutes.post(router, AdminRoute.ADD_MEMBER, this::add);
+        AdminRoutes.post(router, AdminRoute.REMOVE_MEMBER, this::remove);
     }
 
     /** Fails with {@link CommandException}. */

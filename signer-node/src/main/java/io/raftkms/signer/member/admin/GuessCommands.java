@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
 /**
- * Returns the guesses of an earlier run of this member: {@code POST /v1/state/free} of {@link FreeRequest} to {@link
+ * Returns the guesses of an earlier run of this member: {@link AdminRoute#FREE} of {@link FreeRequest} to {@link
  * FreeReport}. Nobody else can know that nothing was signed from them. It is never passed on from another member, because
  * different bytes may be signed afterwards. {@link GuessReturns} returns most guesses by itself; this command is for those
  * whose record proves enough only with the operator's word that the disk was never restored.
@@ -46,7 +46,7 @@ public final class GuessCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/state/free", FreeRequest.class, this::free);
+        AdminRoutes.post(router, AdminRoute.FREE, this::free);
     }
 
     /** Fails with {@link CommandException}. */

@@ -8,7 +8,6 @@ import io.raftkms.consensus.cluster.ClusterMember.TransferException;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.member.admin.AdminApi.DrainReport;
-import io.raftkms.signer.member.admin.AdminApi.Request;
 import io.raftkms.signer.member.admin.AdminApi.StepDownReport;
 import io.raftkms.signer.member.admin.AdminApi.TransferReport;
 import io.raftkms.signer.member.admin.AdminApi.TransferRequest;
@@ -22,15 +21,6 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Commands that decide who leads. All fail with {@link CommandException}.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>POST /v1/transfer</td><td>on the leader: {@link TransferRequest} to {@link TransferReport}</td></tr>
- * <tr><td>POST /v1/step-down</td><td>on the leader: ends leadership without naming a successor, for drills;
- *     {@link StepDownReport}</td></tr>
- * <tr><td>POST /v1/drain</td><td>keeps this member from leading during planned work; {@link DrainReport}</td></tr>
- * <tr><td>POST /v1/undrain</td><td>ends that again; {@link DrainReport}</td></tr>
- * </table>
  */
 public final class LeadershipCommands implements RouteGroup {
     private static final Duration LIMIT = Duration.ofSeconds(5);
@@ -55,10 +45,10 @@ public final class LeadershipCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/transfer", TransferRequest.class, this::transfer);
-        AdminRoutes.post(router, "/v1/step-down", Request.class, request -> stepDown());
-        AdminRoutes.post(router, "/v1/drain", Request.class, request -> drain());
-        AdminRoutes.post(router, "/v1/undrain", Request.class, request -> undrain());
+        AdminRoutes.post(router, AdminRoute.TRANSFER, this::transfer);
+        AdminRoutes.post(router, AdminRoute.STEP_DOWN, request -> stepDown());
+        AdminRoutes.post(router, AdminRoute.DRAIN, request -> drain());
+        AdminRoutes.post(router, AdminRoute.UNDRAIN, request -> undrain());
     }
 
     /** Moves leadership: to the named member, else to one that could lead. If none says so, Raft chooses. */

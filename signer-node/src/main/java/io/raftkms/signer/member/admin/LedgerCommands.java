@@ -45,17 +45,6 @@ import java.util.function.Supplier;
 /**
  * The commands that enrol keys and change how they sign.
  *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>POST /v1/state/init</td><td>{@link EnrolRequest} to {@link EnrolmentReport}</td></tr>
- * <tr><td>POST /v1/state/import</td><td>{@link ImportRequest} to {@link EnrolmentReport}</td></tr>
- * <tr><td>POST /v1/state/raise</td><td>{@link RaiseRequest} to {@link MarkReport}</td></tr>
- * <tr><td>POST /v1/state/lower</td><td>{@link LowerRequest} to {@link MarkReport}</td></tr>
- * <tr><td>POST /v1/state/lower/check</td><td>the same, but changes nothing</td></tr>
- * <tr><td>POST /v1/pause</td><td>{@link PauseRequest} to {@link PauseReport}</td></tr>
- * <tr><td>POST /v1/resume</td><td>{@link ResumeRequest} to {@link PauseReport}</td></tr>
- * </table>
- *
  * They run on the leader; on another member they fail and name the leader. Most calls never get there, because
  * {@link CommandForwarding} passes them on first. Every command fails with {@link CommandException}.
  */
@@ -91,13 +80,13 @@ public final class LedgerCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/state/init", EnrolRequest.class, this::enrol);
-        AdminRoutes.post(router, "/v1/state/import", ImportRequest.class, this::importState);
-        AdminRoutes.post(router, "/v1/state/raise", RaiseRequest.class, this::raise);
-        AdminRoutes.post(router, "/v1/state/lower", LowerRequest.class, this::lower);
-        AdminRoutes.post(router, "/v1/state/lower/check", LowerRequest.class, this::checkLower);
-        AdminRoutes.post(router, "/v1/pause", PauseRequest.class, this::pause);
-        AdminRoutes.post(router, "/v1/resume", ResumeRequest.class, this::resume);
+        AdminRoutes.post(router, AdminRoute.INIT, this::enrol);
+        AdminRoutes.post(router, AdminRoute.IMPORT, this::importState);
+        AdminRoutes.post(router, AdminRoute.RAISE, this::raise);
+        AdminRoutes.post(router, AdminRoute.LOWER, this::lower);
+        AdminRoutes.post(router, AdminRoute.CHECK_LOWER, this::checkLower);
+        AdminRoutes.post(router, AdminRoute.PAUSE, this::pause);
+        AdminRoutes.post(router, AdminRoute.RESUME, this::resume);
     }
 
     public CompletableFuture<EnrolmentReport> enrol(EnrolRequest request) {

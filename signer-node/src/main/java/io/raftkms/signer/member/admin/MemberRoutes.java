@@ -3,11 +3,9 @@ package io.raftkms.signer.member.admin;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.tls.MemberCertificates;
-import io.raftkms.signer.member.admin.AdminApi.AnswersReport;
 import io.raftkms.signer.member.admin.AdminApi.CertificateReport;
 import io.raftkms.signer.member.admin.AdminApi.ProcessReport;
 import io.raftkms.signer.member.admin.AdminApi.ReloadReport;
-import io.raftkms.signer.member.admin.AdminApi.Request;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.vertx.ext.web.Router;
 import java.io.IOException;
@@ -24,15 +22,6 @@ import java.util.function.Supplier;
 
 /**
  * What only the socket tells, and the reload.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>GET /v1/answers</td><td>{@link AnswersReport}</td></tr>
- * <tr><td>GET /v1/certificates</td><td>{@link CertificateReport}; for it, this member makes a handshake with every other
- *     one</td></tr>
- * <tr><td>GET /v1/process</td><td>{@link ProcessReport}</td></tr>
- * <tr><td>POST /v1/reload</td><td>{@link ReloadReport}</td></tr>
- * </table>
  */
 public final class MemberRoutes implements RouteGroup {
     private static final Duration HANDSHAKE = Duration.ofSeconds(2);
@@ -70,14 +59,13 @@ public final class MemberRoutes implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        router.get("/v1/answers").handler(context -> AdminRoutes.answer(context, answers.report()));
-        router.get("/v1/certificates").handler(context -> AdminRoutes.answer(context, certificates()));
-        router.get("/v1/process")
-                .handler(context -> AdminRoutes.answer(
-                        context,
-                        CompletableFuture.completedFuture(process(member.self().name()))));
-        AdminRoutes.post(
-                router, "/v1/reload", Request.class, request -> CompletableFuture.supplyAsync(reload, blocking));
+        AdminRoutes.get(router, AdminRoute.ANSWERS, answers::report);
+        AdminRoutes.get(router, AdminRoute.CERTIFICATES, this::certificates);
+        AdminRoutes.get(
+                router,
+                AdminRoute.PROCESS,
+                () -> CompletableFuture.completedFuture(process(member.self().name())));
+        AdminRoutes.post(router, AdminRoute.RELOAD, request -> CompletableFuture.supplyAsync(reload, blocking));
     }
 
     private CompletableFuture<CertificateReport> certificates() {

@@ -87,7 +87,7 @@ public final class PageRoutes implements RouteGroup {
     @Override
     public void addTo(Router router) {
         FILES.forEach(file -> AdminRoutes.read(router, file.path()).handler(context -> send(context, file)));
-        AdminRoutes.read(router, "/api/live").handler(context -> {
+        AdminRoutes.read(router, AdminRoute.LIVE).handler(context -> {
             harden(context.response());
             AdminRoutes.answer(
                     context, answers.lastMinutes().thenApply(members -> LiveReport.of(members, leaders.latest())));

@@ -58,7 +58,7 @@ import java.util.Set;
  * <tr><td>{@link #SHARES}<td>{@code "threshold\n"}<td>protobuf {@link Call}<td>the marker and protobuf {@link Reply}<td>a
  *     voter with keys<td>a refusal<td>{@link ThresholdKeys}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
- *     route, and only the leader may be called: {@link ForwardingRights}<td>status 0, or a refusal
+ *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
  * </table>
  *

@@ -32,7 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
 
 /**
- * Takes over the keys of a lost cluster, on the leader: {@code POST /v1/state/recover} of {@link RecoverRequest} to
+ * Takes over the keys of a lost cluster, on the leader: {@link AdminRoute#RECOVER} of {@link RecoverRequest} to
  * {@link RecoverReport}. One entry enrols a key as paused. If the key was sealed, the next entry seals it, so that
  * nothing is signed in between. Repeating the call does only what is still to be done; a key that was resumed or
  * unsealed since stays as it is.
@@ -58,7 +58,7 @@ public final class RecoveryCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/state/recover", RecoverRequest.class, this::recover);
+        AdminRoutes.post(router, AdminRoute.RECOVER, this::recover);
     }
 
     /** Fails with {@link CommandException}. */

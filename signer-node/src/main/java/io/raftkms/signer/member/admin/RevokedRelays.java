@@ -7,6 +7,8 @@ import io.raftkms.consensus.memory.DurableFiles;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.RevokeReport;
+import io.raftkms.signer.member.admin.AdminApi.RevokeRequest;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.peer.PeerService;
 import io.vertx.ext.web.Router;
@@ -35,11 +37,6 @@ import org.slf4j.LoggerFactory;
  * The names of relays that may not ask for anything, whichever certificate they have. The list only grows, and is kept
  * in {@code data/revoked-relays}, one name in each line. A member sends its list to every other one until that has
  * confirmed it, so a member that was away or is new has it within a second.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>POST /v1/relays/revoke</td><td>{@link RevokeRequest}</td><td>{@link RevokeReport}</td></tr>
- * </table>
  */
 public final class RevokedRelays implements RouteGroup, PeerService<Set<String>, Boolean> {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -54,15 +51,6 @@ public final class RevokedRelays implements RouteGroup, PeerService<Set<String>,
 
     private final Optional<String> unreadable;
     private volatile Set<String> names = Set.of();
-
-    /** Body of {@code POST /v1/relays/revoke}. */
-    public record RevokeRequest(String name) {}
-
-    /**
-     * @param stored the members that refuse the relay now
-     * @param missing the members that did not answer, and get the name when they are back
-     */
-    public record RevokeReport(String name, List<String> stored, List<String> missing) {}
 
     /** @param blocking writes the file */
     public RevokedRelays(ClusterMember member, DataDirectory data, Executor blocking) {
@@ -93,7 +81,7 @@ public final class RevokedRelays implements RouteGroup, PeerService<Set<String>,
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/relays/revoke", RevokeRequest.class, this::revoke);
+        AdminRoutes.post(router, AdminRoute.REVOKE_RELAY, this::revoke);
     }
 
     CompletableFuture<RevokeReport> revoke(RevokeRequest request) {

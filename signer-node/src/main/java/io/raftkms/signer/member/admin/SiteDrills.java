@@ -8,7 +8,9 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.common.config.ClusterSettings;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.LeaderReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
+import io.raftkms.signer.member.admin.AdminApi.SiteRequest;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.PeerCalls.DrillReply;
@@ -33,12 +35,6 @@ import org.slf4j.LoggerFactory;
  * themselves free for this drill, then to begin. Each member takes part in one drill at a time, so two sites are never
  * away together. The members of the site go silent and come back by their own timer; the others only report the drill.
  * A member takes part only if a voter with keys asks, and if a majority with keys remains by its own log.
- *
- * <table>
- * <caption>Routes</caption>
- * <tr><td>POST /v1/drill/site</td><td>{@link SiteRequest} to {@link MemberFacts.Drill}</td></tr>
- * <tr><td>GET /v1/drill/leader</td><td>{@link LeaderReport}; unlike a status, it waits for no other member</td></tr>
- * </table>
  */
 public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
     public static final long FEWEST_SECONDS = 5;
@@ -48,7 +44,6 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
     public static final Duration LEAD = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(SiteDrills.class);
-    private static final String PATH = "/v1/drill/site";
     private static final Duration ANSWER = Duration.ofSeconds(2);
 
     /** How long a member keeps itself free for a drill that does not begin. */
@@ -65,12 +60,6 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
     private DrillStep agreed;
 
     private long agreedUntil;
-
-    /** Takes the members of a site away for some seconds. */
-    public record SiteRequest(String site, long seconds) {}
-
-    /** @param leader null unless this member hears a leader that is no witness */
-    public record LeaderReport(String leader, long term) {}
 
     /**
      * @param audit is told which member a drill came from, and the drill as a route with its arguments
@@ -113,14 +102,14 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
     public RouteGroup routes(ClusterView view) {
         return router -> {
             AdminRoutes.post(
-                    router, PATH, SiteRequest.class, asked -> view.report().thenCompose(now -> begin(asked, now)));
-            router.get("/v1/drill/leader").handler(context -> {
+                    router, AdminRoute.DRILL_SITE, asked -> view.report().thenCompose(now -> begin(asked, now)));
+            AdminRoutes.get(router, AdminRoute.DRILL_LEADER, () -> {
                 Leadership now = member.leadership();
                 String leader = view.leader()
                         .filter(id -> !id.isWitness())
                         .map(MemberId::name)
                         .orElse(null);
-                AdminRoutes.answer(context, CompletableFuture.completedFuture(new LeaderReport(leader, now.term())));
+                return CompletableFuture.completedFuture(new LeaderReport(leader, now.term()));
             });
         };
     }
@@ -257,7 +246,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     step.site(),
                     step.seconds(),
                     step.members());
-            audit.accept(caller, PATH + "?site=" + step.site() + "&seconds=" + step.seconds());
+            audit.accept(caller, AdminRoute.DRILL_SITE.path() + "?site=" + step.site() + "&seconds=" + step.seconds());
             if (step.members().contains(member.self().name())) {
                 timer.schedule(() -> goSilent(length), LEAD.toNanos(), TimeUnit.NANOSECONDS);
             }

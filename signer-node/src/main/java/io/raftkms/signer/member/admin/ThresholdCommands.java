@@ -6,10 +6,12 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.signer.member.admin.AdminApi.LoweringRequest;
+import io.raftkms.signer.member.admin.AdminApi.SharesOutcome;
+import io.raftkms.signer.member.admin.AdminApi.SharesReport;
+import io.raftkms.signer.member.admin.AdminApi.SharesRequest;
 import io.raftkms.signer.member.admin.AdminRoutes.RouteGroup;
 import io.raftkms.signer.member.threshold.ThresholdKeys;
-import io.raftkms.signer.member.threshold.ThresholdKeys.Refreshed;
-import io.raftkms.signer.member.threshold.ThresholdKeys.Repaired;
 import io.vertx.ext.web.Router;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -21,36 +23,9 @@ import java.util.function.Function;
 /**
  * Commands about threshold keys. The member that is asked carries a command out
  * itself: each member must hear a consent from its own operator, never from the leader.
- *
- * <table>
- * <caption>Routes; each answers with a {@link SharesReport}</caption>
- * <tr><td>POST /v1/shares/refresh</td><td>{@link SharesRequest}</td></tr>
- * <tr><td>POST /v1/shares/repair</td><td>{@link SharesRequest}</td></tr>
- * <tr><td>POST /v1/shares/accept-lowering</td><td>{@link LoweringRequest}</td></tr>
- * </table>
  */
 public final class ThresholdCommands implements RouteGroup {
     private final ThresholdKeys shares;
-
-    /**
-     * @param chainId selects the keys of one chain; null for all
-     * @param member the name of the member that gets a share, for a repair
-     */
-    public record SharesRequest(String chainId, String member) {}
-
-    /** The position to which the operator has lowered the mark; the end of the height if round and step are null. */
-    public record LoweringRequest(String chainId, Long height, Integer round, String step) {}
-
-    /** What was done, for each key. */
-    public record SharesReport(List<Outcome> keys) {}
-
-    /**
-     * One of the last three is present.
-     *
-     * @param address of the key, as CometBFT shows it
-     * @param loweredTo the mark above which the member signs again
-     */
-    public record Outcome(String address, Refreshed refreshed, Repaired repaired, String loweredTo) {}
 
     public ThresholdCommands(ThresholdKeys shares) {
         this.shares = shares;
@@ -58,21 +33,22 @@ public final class ThresholdCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/shares/refresh", SharesRequest.class, this::refresh);
-        AdminRoutes.post(router, "/v1/shares/repair", SharesRequest.class, this::repair);
-        AdminRoutes.post(router, "/v1/shares/accept-lowering", LoweringRequest.class, this::acceptLowering);
+        AdminRoutes.post(router, AdminRoute.REFRESH_SHARES, this::refresh);
+        AdminRoutes.post(router, AdminRoute.REPAIR_SHARE, this::repair);
+        AdminRoutes.post(router, AdminRoute.ACCEPT_LOWERING, this::acceptLowering);
     }
 
     private CompletableFuture<SharesReport> refresh(SharesRequest request) {
         return forEach(
-                request, key -> shares.refresh(key).thenApply(done -> new Outcome(address(key), done, null, null)));
+                request,
+                key -> shares.refresh(key).thenApply(done -> new SharesOutcome(address(key), done, null, null)));
     }
 
     private CompletableFuture<SharesReport> repair(SharesRequest request) {
         return forEach(
                 request,
                 key -> shares.repair(key, String.valueOf(request.member()))
-                        .thenApply(done -> new Outcome(address(key), null, done, null)));
+                        .thenApply(done -> new SharesOutcome(address(key), null, done, null)));
     }
 
     private CompletableFuture<SharesReport> acceptLowering(LoweringRequest request) {
@@ -82,7 +58,7 @@ public final class ThresholdCommands implements RouteGroup {
         requireKeys(chain);
         return shares.acceptLowering(chain, to)
                 .thenApply(keys -> new SharesReport(keys.stream()
-                        .map(key -> new Outcome(address(key), null, null, to.asMark()))
+                        .map(key -> new SharesOutcome(address(key), null, null, to.asMark()))
                         .toList()));
     }
 
@@ -105,8 +81,8 @@ public final class ThresholdCommands implements RouteGroup {
     }
 
     private CompletableFuture<SharesReport> forEach(
-            SharesRequest request, Function<KeyId, CompletableFuture<Outcome>> command) {
-        List<CompletableFuture<Outcome>> outcomes =
+            SharesRequest request, Function<KeyId, CompletableFuture<SharesOutcome>> command) {
+        List<CompletableFuture<SharesOutcome>> outcomes =
                 requireKeys(request.chainId()).stream().map(command).toList();
         return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> new SharesReport(

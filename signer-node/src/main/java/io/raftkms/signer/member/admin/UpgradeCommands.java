@@ -24,7 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
 /**
- * Completes an upgrade, on the leader: {@code POST /v1/group/finalize-upgrade} of {@link UpgradeRequest} to
+ * Completes an upgrade, on the leader: {@link AdminRoute#FINALIZE_UPGRADE} of {@link UpgradeRequest} to
  * {@link UpgradeReport}. New entries get the newest version once every member of the cluster, listeners included, runs a
  * program that knows this version. If no program knows a newer version, there is nothing to do.
  */
@@ -48,7 +48,7 @@ public final class UpgradeCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
-        AdminRoutes.post(router, "/v1/group/finalize-upgrade", UpgradeRequest.class, this::finalizeUpgrade);
+        AdminRoutes.post(router, AdminRoute.FINALIZE_UPGRADE, this::finalizeUpgrade);
     }
 
     /** Fails with {@link CommandException}. */

@@ -10,10 +10,9 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.rpc.FakeNode;
+import io.raftkms.signer.member.admin.AdminApi.ConfirmReport;
 import io.raftkms.signer.member.admin.AdminApi.EnrolmentReport;
 import io.raftkms.signer.member.admin.AdminApi.LedgerReport;
-import io.raftkms.signer.member.admin.ConfirmCommands;
-import io.raftkms.signer.member.admin.ConfirmCommands.ConfirmReport;
 import io.raftkms.signer.member.signing.Requests;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -108,7 +107,7 @@ class ImportWithRpcTest {
                 SampleStatus.ready("00", "admitted"),
                 "/v1/state/import",
                 plan,
-                ConfirmCommands.PATH,
+                "/v1/state/confirm",
                 new ConfirmReport("chain-1", plan.publicKey(), plan.mark(), true, null));
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), answers)) {
             return CommandRun.line(

@@ -47,7 +47,7 @@ class ForwardedCommandsTest {
     void lead() {
         Router router = Router.router(vertx);
         ledger.addTo(router);
-        AdminRoutes.post(router, "/v1/state/init", EnrolRequest.class, ledger::enrol);
+        AdminRoutes.post(router, AdminRoute.INIT, ledger::enrol);
         forwarded = new ForwardedCommands(member, ledger, router, (from, path) -> audit.add(from.name() + " " + path));
         member.lead(1);
         member.commitAtOnce();
