@@ -99,11 +99,11 @@ public final class AuditCommand extends CommandGroup {
                         + " elsewhere shows it (--anchor, --head, or the anchor of -c FILE)."
             },
             exitCodeList = {
-                "0:nothing was found",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:there is no audit, or it cannot be read",
-                "22:something was changed, removed or added"
+                ExitHelp.OK + "nothing was found",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read",
+                ExitHelp.REFUSED + "something was changed, removed or added"
             })
     static final class AuditVerifyCommand extends AuditFilesCommand {
         @Option(names = "--head", paramLabel = "SEQ:HASH", description = "A head that was saved; may be repeated.")
@@ -176,10 +176,10 @@ public final class AuditCommand extends CommandGroup {
             name = "export",
             description = "Print the part of an audit between two times. Check the audit first with audit verify.",
             exitCodeList = {
-                "0:printed",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:there is no audit, or it cannot be read"
+                ExitHelp.OK + "printed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read"
             })
     static final class AuditExportCommand extends AuditFilesCommand {
         @Option(
@@ -251,10 +251,10 @@ public final class AuditCommand extends CommandGroup {
                 "raftkms refused them. They mean that a validator node is defective, or that several nodes share the key."
             },
             exitCodeList = {
-                "0:listed, even if there are none",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:there is no audit, or it cannot be read"
+                ExitHelp.OK + "listed, even if there are none",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read"
             })
     static final class AuditConflictsCommand extends AuditFilesCommand {
         @Mixin

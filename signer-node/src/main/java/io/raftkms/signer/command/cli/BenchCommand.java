@@ -54,13 +54,13 @@ import picocli.CommandLine.Option;
             "Never connect a signer with a real key: it signs every height that this command requests."
         },
         exitCodeList = {
-            "0:every request was signed, apart from refusals at two heights before the first signature",
-            "2:wrong options or arguments",
-            "11:a file cannot be used",
-            "14:the listen address cannot be used",
-            "22:requests were refused, invalid or lost; with --conflicts, only unanswered ones count",
-            "25:two different signatures for one height, round and step",
-            "32:no signer came",
+            ExitHelp.OK + "every request was signed, apart from refusals at two heights before the first signature",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FILE + "a file cannot be used",
+            ExitHelp.ENVIRONMENT + "the listen address cannot be used",
+            ExitHelp.REFUSED + "requests were refused, invalid or lost; with --conflicts, only unanswered ones count",
+            ExitHelp.FOUND + "two different signatures for one height, round and step",
+            ExitHelp.NO_LEADER + "no signer came",
             "130, 143:ended by Ctrl-C, SIGTERM; the report says so"
         })
 final class BenchCommand extends NodeCommand {

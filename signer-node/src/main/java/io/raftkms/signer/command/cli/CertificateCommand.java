@@ -66,10 +66,10 @@ public final class CertificateCommand extends CommandGroup {
                         + " either."
             },
             exitCodeList = {
-                "0:shown",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running"
+                ExitHelp.OK + "shown",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING
             })
     static final class CertificateShowCommand extends MemberCommand<CertificateReport> {
         CertificateShowCommand(Environment environment) {
@@ -112,11 +112,11 @@ public final class CertificateCommand extends CommandGroup {
                 "Run it on the member: the key never leaves it. The current certificate stays active."
             },
             exitCodeList = {
-                "0:key and request are written",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:a request is pending, or the files cannot be written",
-                "20:this home has no identity"
+                ExitHelp.OK + "key and request are written",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "a request is pending, or the files cannot be written",
+                ExitHelp.STATE + "this home has no identity"
             })
     static final class CertificateRequestCommand extends BaseCommand {
         @Mixin
@@ -173,10 +173,10 @@ public final class CertificateCommand extends CommandGroup {
                 "--member must name the member that made the request, otherwise the request is refused."
             },
             exitCodeList = {
-                "0:the certificate is written",
-                "2:wrong options or arguments",
-                "11:the certificate cannot be written, or the file exists",
-                "13:the request or the CA directory cannot be used"
+                ExitHelp.OK + "the certificate is written",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the certificate cannot be written, or the file exists",
+                ExitHelp.TLS + "the request or the CA directory cannot be used"
             })
     static final class CertificateRenewCommand extends BaseCommand {
         @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Directory with ca.pem and ca.key.")
@@ -270,12 +270,12 @@ public final class CertificateCommand extends CommandGroup {
                 "First checks that CA, certificate, key and member match. No call is interrupted."
             },
             exitCodeList = {
-                "0:installed; active now if the member is running, otherwise from its next start",
-                "2:wrong options or arguments",
-                "10:the configuration has errors; installed, but not reloaded",
-                "11:a file cannot be read or written",
-                "13:the certificate does not fit, or the running member refused to load it",
-                "20:this home has no identity"
+                ExitHelp.OK + "installed; active now if the member is running, otherwise from its next start",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION + "the configuration has errors; installed, but not reloaded",
+                ExitHelp.FILE + "a file cannot be read or written",
+                ExitHelp.TLS + "the certificate does not fit, or the running member refused to load it",
+                ExitHelp.STATE + "this home has no identity"
             })
     static final class CertificateInstallCommand extends BaseCommand {
         @Parameters(paramLabel = "CERTIFICATE", description = "The certificate that `cluster cert renew` wrote.")
@@ -363,10 +363,10 @@ public final class CertificateCommand extends CommandGroup {
                         + " CA, one by one. Finally, remove the old certificate from every ca.pem and reload."
             },
             exitCodeList = {
-                "0:the directory is complete",
-                "2:wrong options or arguments",
-                "11:the directory is not empty or cannot be written",
-                "13:the old CA directory cannot be used"
+                ExitHelp.OK + "the directory is complete",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the directory is not empty or cannot be written",
+                ExitHelp.TLS + "the old CA directory cannot be used"
             })
     static final class NewAuthorityCommand extends BaseCommand {
         @Option(names = "--ca", required = true, paramLabel = "DIR", description = "The old CA's directory.")

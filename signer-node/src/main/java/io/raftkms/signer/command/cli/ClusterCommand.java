@@ -49,11 +49,11 @@ public final class ClusterCommand extends CommandGroup {
             name = "transfer",
             description = "Transfer leadership to another member while signing continues.",
             exitCodeList = {
-                "0:another member leads",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "32:leadership did not move"
+                ExitHelp.OK + "another member leads",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.NO_LEADER + "leadership did not move"
             })
     static final class ClusterTransferCommand extends MemberCommand<TransferReport> {
         @Option(
@@ -83,12 +83,12 @@ public final class ClusterCommand extends CommandGroup {
     /** What {@code cluster drain} and {@code cluster undrain} have in common. */
     @Command(
             exitCodeList = {
-                "0:done, or already done",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running",
-                "22:refused: no other member could lead",
-                "32:leadership did not move"
+                ExitHelp.OK + "done, or already done",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED + "refused: no other member could lead",
+                ExitHelp.NO_LEADER + "leadership did not move"
             })
     abstract static class DrainingCommand extends MemberCommand<DrainReport> {
         private final AdminRoute<Request, DrainReport> route;
@@ -139,12 +139,12 @@ public final class ClusterCommand extends CommandGroup {
                 "Refused until every member reports that it knows the new version. It may be repeated."
             },
             exitCodeList = {
-                "0:the cluster uses the newest log entry version that all its members know",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:a member does not answer or runs an older program",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "the cluster uses the newest log entry version that all its members know",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "a member does not answer or runs an older program",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class ClusterFinalizeUpgradeCommand extends MemberCommand<UpgradeReport> {
         ClusterFinalizeUpgradeCommand(Environment environment) {

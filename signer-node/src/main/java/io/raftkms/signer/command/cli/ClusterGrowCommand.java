@@ -38,14 +38,14 @@ import picocli.CommandLine.Option;
                     + " over before it is sealed here."
         },
         exitCodeList = {
-            "0:the homes are created and every key is sealed; with --prepare, the homes are created",
-            "2:wrong options or arguments",
-            "10:the configuration has errors",
-            "11:a file exists or cannot be written",
-            "12:a key cannot sign now",
-            "15:the member is not running",
-            "22:refused, or sealing the keys was not confirmed",
-            "32:no leader within 10 s, or the outcome is unknown: run it again"
+            ExitHelp.OK + "the homes are created and every key is sealed; with --prepare, the homes are created",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.FILE + "a file exists or cannot be written",
+            ExitHelp.KEY + "a key cannot sign now",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "refused, or sealing the keys was not confirmed",
+            ExitHelp.NO_LEADER + "no leader within 10 s, or the outcome is unknown: run it again"
         })
 final class ClusterGrowCommand extends BaseCommand {
     private static final int MIN_MEMBERS = 3;

@@ -50,17 +50,18 @@ import picocli.CommandLine.Option;
             "NO CHECK OF THIS COMMAND REPLACES FENCING: an old member that comes back signs twice."
         },
         exitCodeList = {
-            "0:homes and recovery.json are complete",
-            "2:wrong options or arguments",
-            "10:an even number of members without --allow-even",
-            "11:the directory is not empty or cannot be written, or the key file cannot be read",
-            "12:the key file is damaged or of an unsupported type",
-            "20:a source is damaged, and --accept-damage is not given",
-            "21:the sources are of more than one cluster",
-            "13:the CA certificate cannot be used",
-            "22:a source is unusable or names no key, the margin is too small, an old member or a seal is not accounted"
+            ExitHelp.OK + "homes and recovery.json are complete",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "an even number of members without --allow-even",
+            ExitHelp.FILE + "the directory is not empty or cannot be written, or the key file cannot be read",
+            ExitHelp.KEY + "the key file is damaged or of an unsupported type",
+            ExitHelp.STATE + "a source is damaged, and --accept-damage is not given",
+            ExitHelp.FOREIGN + "the sources are of more than one cluster",
+            ExitHelp.TLS + "the CA certificate cannot be used",
+            ExitHelp.REFUSED
+                    + "a source is unusable or names no key, the margin is too small, an old member or a seal is not accounted"
                     + " for, or another signer was seen",
-            "24:an old member answers"
+            ExitHelp.UNSAFE + "an old member answers"
         })
 final class ClusterRecoverCommand extends NewClusterCommand {
     private static final Duration PROBE = Duration.ofSeconds(2);

@@ -28,9 +28,9 @@ import picocli.CommandLine.Parameters;
             "For trying out a cluster on one machine: if that machine fails, all members fail."
         },
         exitCodeList = {
-            "0:all members shut down normally",
-            "2:wrong options or arguments",
-            "11:the directory has no members",
+            ExitHelp.OK + "all members shut down normally",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FILE + "the directory has no members",
             "other:the exit code of the first member that failed; 137 is kill -9"
         })
 public final class ClusterRunCommand extends BaseCommand {

@@ -32,11 +32,11 @@ final class ClusterStatus {
                         + " healthy. Each chain has a line with its state and, if it does not sign, the cause and what to do."
             },
             exitCodeList = {
-                "0:shown, whether ready or not; with --health: healthy; with --chain-id: the chain signs",
-                "2:wrong options or arguments, or an unknown chain",
-                "10:the configuration has errors",
-                "15:the member is not running",
-                "25:with --health: not healthy; with --chain-id: the chain does not sign"
+                ExitHelp.OK + "shown, whether ready or not; with --health: healthy; with --chain-id: the chain signs",
+                ExitHelp.USAGE + "wrong options or arguments, or an unknown chain",
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.FOUND + "with --health: not healthy; with --chain-id: the chain does not sign"
             })
     static final class ClusterStatusCommand extends BaseCommand {
         @Spec
@@ -109,10 +109,10 @@ final class ClusterStatus {
                         + " terminal, it prints one page and exits."
             },
             exitCodeList = {
-                "0:one page was printed",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running",
+                ExitHelp.OK + "one page was printed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING,
                 "130:ended by Ctrl-C"
             })
     static final class TopCommand extends BaseCommand {

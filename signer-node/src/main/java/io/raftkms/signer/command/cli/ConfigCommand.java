@@ -40,13 +40,13 @@ final class ConfigCommand extends CommandGroup {
                 "For a noise:// address it shows this member's peer id, and the line that the node needs."
             },
             exitCodeList = {
-                "0:the file can be used",
-                "2:wrong options or arguments",
-                "10:the file has errors",
-                "11:the file, or a key file that it names, is missing or unreadable",
-                "12:a key file that it names cannot be used",
-                "13:TLS material that it names cannot be used",
-                "20:the home has no identity yet: run raftkms init"
+                ExitHelp.OK + "the file can be used",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION + "the file has errors",
+                ExitHelp.FILE + "the file, or a key file that it names, is missing or unreadable",
+                ExitHelp.KEY + "a key file that it names cannot be used",
+                ExitHelp.TLS + "TLS material that it names cannot be used",
+                ExitHelp.STATE + "the home has no identity yet: run raftkms init"
             })
     static final class ConfigCheckCommand extends BaseCommand {
         @Parameters(paramLabel = "FILE", description = "The configuration file.")
@@ -172,10 +172,10 @@ final class ConfigCommand extends CommandGroup {
                         + " paths."
             },
             exitCodeList = {
-                "0:shown",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:the file is missing or unreadable"
+                ExitHelp.OK + "shown",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the file is missing or unreadable"
             })
     static final class ConfigShowCommand extends BaseCommand {
         @Mixin

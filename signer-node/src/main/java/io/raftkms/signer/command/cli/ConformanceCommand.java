@@ -36,12 +36,12 @@ import picocli.CommandLine.Option;
                     + " differ there."
         },
         exitCodeList = {
-            "0:every required check passed (with --raftkms, every promise too); checks may be skipped",
-            "2:wrong options or arguments",
-            "14:the listen address cannot be used",
-            "22:nobody confirmed that the key is a throw-away key",
-            "25:checks failed",
-            "32:no signer came"
+            ExitHelp.OK + "every required check passed (with --raftkms, every promise too); checks may be skipped",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.ENVIRONMENT + "the listen address cannot be used",
+            ExitHelp.REFUSED + "nobody confirmed that the key is a throw-away key",
+            ExitHelp.FOUND + "checks failed",
+            ExitHelp.NO_LEADER + "no signer came"
         })
 public final class ConformanceCommand extends NodeCommand {
     private static final int MOST_NODES = 3;

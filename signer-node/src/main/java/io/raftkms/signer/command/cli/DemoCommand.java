@@ -30,11 +30,11 @@ import picocli.CommandLine.Option;
                     + " throw-away keys and free ports."
         },
         exitCodeList = {
-            "0:everything was signed exactly once, across the failover",
-            "2:wrong options or arguments",
+            ExitHelp.OK + "everything was signed exactly once, across the failover",
+            ExitHelp.WRONG_USAGE,
             "10, 11:the directory for the homes cannot be used",
-            "22:a vote was lost, or something was signed twice",
-            "32:no member led in time"
+            ExitHelp.REFUSED + "a vote was lost, or something was signed twice",
+            ExitHelp.NO_LEADER + "no member led in time"
         })
 final class DemoCommand extends BaseCommand {
     private static final long MIN_HEIGHTS = 10;

@@ -36,9 +36,9 @@ import picocli.CommandLine.Mixin;
                     + " that would take its signer away for seconds."
         },
         exitCodeList = {
-            "0:no FAIL",
-            "2:wrong options or arguments",
-            "25:a FAIL",
+            ExitHelp.OK + "no FAIL",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FOUND + "a FAIL",
             "10-24, 32:likewise; a start or another command would end with this code"
         })
 public final class DoctorCommand extends BaseCommand {

@@ -217,14 +217,15 @@ public final class DrillCommand extends CommandGroup {
                         + " for it."
             },
             exitCodeList = {
-                "0:every round recovered and no vote was late",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:the report file already exists, or cannot be written",
-                "15:the member is not running",
-                "22:refused: a member is down or not ready, nobody asks for votes, or nobody confirmed it",
-                "25:every round recovered, but votes were late, unanswered or lost",
-                "32:a round did not recover, or nobody ran the command for the leader's host"
+                ExitHelp.OK + "every round recovered and no vote was late",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the report file already exists, or cannot be written",
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED
+                        + "refused: a member is down or not ready, nobody asks for votes, or nobody confirmed it",
+                ExitHelp.FOUND + "every round recovered, but votes were late, unanswered or lost",
+                ExitHelp.NO_LEADER + "a round did not recover, or nobody ran the command for the leader's host"
             })
     static final class DrillFailoverCommand extends LiveDrill {
         private static final int MOST_ROUNDS = 1000;
@@ -331,15 +332,16 @@ public final class DrillCommand extends CommandGroup {
                         + " member is running and ready, and a majority with the key remains."
             },
             exitCodeList = {
-                "0:votes were signed without the site, and none was late",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:the report file already exists, or cannot be written",
-                "15:the member is not running",
-                "22:refused: a member is down or not ready, no majority with the key would remain, another drill runs, nobody"
+                ExitHelp.OK + "votes were signed without the site, and none was late",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the report file already exists, or cannot be written",
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED
+                        + "refused: a member is down or not ready, no majority with the key would remain, another drill runs, nobody"
                         + " asks for votes, or nobody confirmed it",
-                "25:the site is back, but votes were late, or none was signed without it",
-                "32:the cluster was not whole again in time"
+                ExitHelp.FOUND + "the site is back, but votes were late, or none was signed without it",
+                ExitHelp.NO_LEADER + "the cluster was not whole again in time"
             })
     static final class DrillSiteCommand extends LiveDrill {
         @Parameters(paramLabel = "SITE", description = "The site, as its members name it in [[cluster.member]].")

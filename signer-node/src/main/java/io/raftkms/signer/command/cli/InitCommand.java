@@ -42,12 +42,12 @@ import picocli.CommandLine.Parameters;
                     + " beside it. Nothing is overwritten. For three or more members use \"raftkms cluster init\"."
         },
         exitCodeList = {
-            "0:the home is complete",
-            "2:wrong options or arguments",
-            "10:the configuration in the home has errors",
-            "11:a file already exists, or cannot be written",
-            "12:the consensus key is also the connection identity",
-            "22:the home belongs to a member of a cluster"
+            ExitHelp.OK + "the home is complete",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "the configuration in the home has errors",
+            ExitHelp.FILE + "a file already exists, or cannot be written",
+            ExitHelp.KEY + "the consensus key is also the connection identity",
+            ExitHelp.REFUSED + "the home belongs to a member of a cluster"
         })
 final class InitCommand extends BaseCommand {
     private static final String MEMBER_NAME = "a";

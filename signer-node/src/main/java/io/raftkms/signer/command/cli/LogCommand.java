@@ -41,10 +41,10 @@ public final class LogCommand extends CommandGroup {
                 "On the directory of a running member the end of the open segment can look torn."
             },
             exitCodeList = {
-                "0:shown, and all of it can be read",
-                "2:wrong options or arguments",
-                "11:there is no Raft log, or it cannot be read",
-                "20:shown, and something in it is torn or damaged"
+                ExitHelp.OK + "shown, and all of it can be read",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "there is no Raft log, or it cannot be read",
+                ExitHelp.STATE + "shown, and something in it is torn or damaged"
             })
     static final class LogInspectCommand extends BaseCommand {
         private static final int MOST = 100_000;

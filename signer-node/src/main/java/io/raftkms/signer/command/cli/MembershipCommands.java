@@ -274,12 +274,12 @@ final class MembershipCommands {
                         + JoiningMember.FORM + "."
             },
             exitCodeList = {
-                "0:done, or already done",
-                "2:wrong options or arguments",
+                ExitHelp.OK + "done, or already done",
+                ExitHelp.WRONG_USAGE,
                 "10-13:configuration, directory or CA cannot be used",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:refused: invalid membership change, or too few voters would be up to date",
-                "32:no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
+                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
             })
     static final class ClusterAddCommand extends JoinCommand {
         @Parameters(paramLabel = "MEMBER", description = "The new member.")
@@ -321,12 +321,12 @@ final class MembershipCommands {
                         + "."
             },
             exitCodeList = {
-                "0:done, or already done",
-                "2:wrong options or arguments",
+                ExitHelp.OK + "done, or already done",
+                ExitHelp.WRONG_USAGE,
                 "10-13:configuration, directory or CA cannot be used",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:refused: invalid membership change, or too few voters would be up to date",
-                "32:no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
+                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
             })
     static final class ClusterReplaceCommand extends JoinCommand {
         @Parameters(index = "0", paramLabel = "OLD", description = "Name of the member to replace.")
@@ -396,12 +396,12 @@ final class MembershipCommands {
                 "The removed member stops by itself and must not be started again; signing continues."
             },
             exitCodeList = {
-                "0:done, or already done",
-                "2:wrong options or arguments",
+                ExitHelp.OK + "done, or already done",
+                ExitHelp.WRONG_USAGE,
                 "10-11:configuration, CA or directory cannot be used",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:refused: invalid membership change, or too few voters would be up to date",
-                "32:no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
+                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
             })
     static final class ClusterRemoveCommand extends MemberCommand<GroupReport> {
         @Parameters(paramLabel = "NAME", description = "The member.")

@@ -121,11 +121,11 @@ abstract class NewClusterCommand extends BaseCommand {
                 "Nothing is overwritten: the directory must be absent or empty."
             },
             exitCodeList = {
-                "0:the directory is complete",
-                "2:wrong options or arguments",
-                "10:an even number of members without --allow-even",
-                "11:the directory is not empty or cannot be written, or the key file cannot be read",
-                "12:the key file is damaged or of an unsupported type"
+                ExitHelp.OK + "the directory is complete",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION + "an even number of members without --allow-even",
+                ExitHelp.FILE + "the directory is not empty or cannot be written, or the key file cannot be read",
+                ExitHelp.KEY + "the key file is damaged or of an unsupported type"
             })
     static final class ClusterInitCommand extends NewClusterCommand {
         ClusterInitCommand(Environment environment) {

@@ -55,12 +55,12 @@ final class PauseCommands {
                 "A pause never weakens an earlier one."
             },
             exitCodeList = {
-                "0:the keys are paused",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks this chain",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:no enrolled key matches",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "the keys are paused",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "no enrolled key matches",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class PauseCommand extends KeysCommand {
         @Option(
@@ -88,12 +88,12 @@ final class PauseCommands {
             name = "resume",
             description = {"Let paused keys sign again, on all members.", "Sealed keys stay sealed."},
             exitCodeList = {
-                "0:the keys are no longer paused",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks this chain",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:no enrolled key matches",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "the keys are no longer paused",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "no enrolled key matches",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class ResumeCommand extends KeysCommand {
         ResumeCommand(Environment environment) {

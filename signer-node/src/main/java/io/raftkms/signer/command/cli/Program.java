@@ -73,6 +73,7 @@ public final class Program {
         RaftkmsCommand root = new RaftkmsCommand();
         CommandLine commandLine = new CommandLine(root, factory);
         commands.forEach(command -> commandLine.addSubcommand(new CommandLine(command, factory)));
+        ExitHelp.insertNumbers(commandLine);
         commandLine.setExecutionStrategy(parsed -> {
             int exitCode = new CommandLine.RunLast().execute(parsed);
             return isCut(commandLine.getOut()) ? notWritten(commandLine) : exitCode;

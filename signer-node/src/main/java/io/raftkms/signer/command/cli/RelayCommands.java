@@ -58,8 +58,8 @@ final class RelayCommands {
                         + " give it. `raftkms cluster relay add` makes its home."
             },
             exitCodeList = {
-                "0:shut down normally",
-                "2:wrong options or arguments",
+                ExitHelp.OK + "shut down normally",
+                ExitHelp.WRONG_USAGE,
                 "10-19:fix the configuration, files or environment first",
                 "30-39:stopped by itself; restart it"
             })
@@ -167,10 +167,10 @@ final class RelayCommands {
                 "The relay's certificate lets it ask for signatures on its chains, and for nothing else."
             },
             exitCodeList = {
-                "0:the home is complete",
-                "2:wrong options or arguments",
-                "11:the directory is not empty or cannot be written",
-                "13:the CA directory cannot be used"
+                ExitHelp.OK + "the home is complete",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the directory is not empty or cannot be written",
+                ExitHelp.TLS + "the CA directory cannot be used"
             })
     static final class RelayAddCommand extends IssuingCommand {
         @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
@@ -262,10 +262,10 @@ final class RelayCommands {
                 "The old certificate stays valid until it expires. If it was stolen, revoke the relay instead."
             },
             exitCodeList = {
-                "0:the files are written",
-                "2:wrong options or arguments",
-                "11:the directory is not empty or cannot be written",
-                "13:the CA directory cannot be used"
+                ExitHelp.OK + "the files are written",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the directory is not empty or cannot be written",
+                ExitHelp.TLS + "the CA directory cannot be used"
             })
     static final class RelayRenewCommand extends IssuingCommand {
         @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
@@ -327,11 +327,11 @@ final class RelayCommands {
                 "Its nodes get no signatures until a relay of another name serves them."
             },
             exitCodeList = {
-                "0:revoked on this member, and on those that answer; the others follow when they are back",
-                "2:wrong options or arguments, or no member has heard a relay of this name",
-                "10:the configuration has errors",
-                "11:the list of revoked relays cannot be written",
-                "15:the member is not running"
+                ExitHelp.OK + "revoked on this member, and on those that answer; the others follow when they are back",
+                ExitHelp.USAGE + "wrong options or arguments, or no member has heard a relay of this name",
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the list of revoked relays cannot be written",
+                ExitHelp.NOT_RUNNING
             })
     static final class RelayRevokeCommand extends MemberCommand<RevokeReport> {
         @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")

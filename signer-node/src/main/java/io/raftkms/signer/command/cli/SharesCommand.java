@@ -30,11 +30,11 @@ public final class SharesCommand extends CommandGroup {
                 "Old shares do not fit the new ones, but as many old shares as the threshold are still the key: shred backups."
             },
             exitCodeList = {
-                "0:every member has its new share, and has deleted the old one",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "12:not refreshed; the old shares still sign",
-                "15:the member is not running"
+                ExitHelp.OK + "every member has its new share, and has deleted the old one",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.KEY + "not refreshed; the old shares still sign",
+                ExitHelp.NOT_RUNNING
             })
     static final class RefreshCommand extends MemberCommand<SharesReport> {
         @Option(names = "--chain-id", paramLabel = "ID", description = "Only the keys of this chain; default: all.")
@@ -66,11 +66,11 @@ public final class SharesCommand extends CommandGroup {
                         + " last one makes the share. Never run it for a member that an intruder may control: replace that one."
             },
             exitCodeList = {
-                "0:allowed here, or the member has its share",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "12:no share was made",
-                "15:the member is not running"
+                ExitHelp.OK + "allowed here, or the member has its share",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.KEY + "no share was made",
+                ExitHelp.NOT_RUNNING
             })
     static final class RepairCommand extends MemberCommand<SharesReport> {
         @Parameters(paramLabel = "NAME", description = "The running member that gets a share.")
@@ -115,12 +115,12 @@ public final class SharesCommand extends CommandGroup {
                 "Give the same position as there: a member does not take the leader's word for it. Never run it for a lowering that you did not make."
             },
             exitCodeList = {
-                "0:accepted on this member",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "11:the record of shares cannot be written",
-                "12:the member knows of no lowering to that position",
-                "15:the member is not running"
+                ExitHelp.OK + "accepted on this member",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the record of shares cannot be written",
+                ExitHelp.KEY + "the member knows of no lowering to that position",
+                ExitHelp.NOT_RUNNING
             })
     static final class AcceptLoweringCommand extends MemberCommand<SharesReport> {
         @Option(

@@ -31,8 +31,8 @@ import sun.misc.Signal;
             "A tmkms.toml without [cluster] runs as a cluster of one, once `raftkms init HOME` has added identity and data."
         },
         exitCodeList = {
-            "0:shut down normally",
-            "2:wrong options or arguments",
+            ExitHelp.OK + "shut down normally",
+            ExitHelp.WRONG_USAGE,
             "10-19:fix the configuration, files or environment first",
             "20-29:refused for safety, or the disk failed: do not restart by itself",
             "30-39:stopped by itself; restart it"
@@ -134,13 +134,13 @@ final class StartCommand extends BaseCommand {
                 "Everything is checked first; if anything is wrong, nothing changes. Unchanged links stay connected."
             },
             exitCodeList = {
-                "0:reloaded, except for settings that are shown as needing a restart",
-                "2:wrong options or arguments",
-                "10:the configuration has errors: nothing has changed",
-                "11:the configuration is missing or unreadable: nothing has changed",
-                "12:a key cannot be used: nothing has changed",
-                "13:TLS material cannot be used: nothing has changed",
-                "15:the member is not running, or is starting or stopping"
+                ExitHelp.OK + "reloaded, except for settings that are shown as needing a restart",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION + "the configuration has errors: nothing has changed",
+                ExitHelp.FILE + "the configuration is missing or unreadable: nothing has changed",
+                ExitHelp.KEY + "a key cannot be used: nothing has changed",
+                ExitHelp.TLS + "TLS material cannot be used: nothing has changed",
+                ExitHelp.WRONG_PLACE + "the member is not running, or is starting or stopping"
             })
     static final class ReloadCommand extends MemberCommand<ReloadReport> {
         ReloadCommand(Environment environment) {

@@ -96,12 +96,12 @@ public final class StateCommand extends CommandGroup {
                 "Repeating it with the same values changes nothing."
             },
             exitCodeList = {
-                "0:the key is enrolled",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks this chain",
-                "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-                "22:the key is enrolled with other values",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "the key is enrolled",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "the key is enrolled with other values",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateInitCommand extends MemberCommand<EnrolmentReport> {
         @Mixin
@@ -226,12 +226,12 @@ public final class StateCommand extends CommandGroup {
                         + " --forget-recent."
             },
             exitCodeList = {
-                "0:the high-water mark is set",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks this chain",
-                "15:the member is not running, or another one leads",
-                "22:the lowering is refused, or not confirmed",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "the high-water mark is set",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
+                ExitHelp.REFUSED + "the lowering is refused, or not confirmed",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateLowerCommand extends MemberCommand<MarkReport> {
         @Mixin
@@ -312,10 +312,10 @@ public final class StateCommand extends CommandGroup {
             name = "show",
             description = "Show every enrolled key and its high-water mark, as the running member has applied them.",
             exitCodeList = {
-                "0:shown",
-                "2:wrong options or arguments",
-                "10:the configuration has errors",
-                "15:the member is not running"
+                ExitHelp.OK + "shown",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING
             })
     static final class StateShowCommand extends MemberCommand<LedgerReport> {
         StateShowCommand(Environment environment) {
@@ -368,14 +368,15 @@ public final class StateCommand extends CommandGroup {
                         + " interrupted, run it again."
             },
             exitCodeList = {
-                "0:all keys of the file are enrolled",
-                "2:wrong options or arguments",
-                "10:the configuration has errors, or lacks a key of the file: the others are enrolled",
-                "11:the file is missing or cannot be read",
-                "15:the member is not running, or another one leads",
-                "21:the file belongs to another cluster",
-                "22:the file was changed, or a key is enrolled with other values",
-                "32:no leader within 10 s, or the outcome is unknown"
+                ExitHelp.OK + "all keys of the file are enrolled",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION
+                        + "the configuration has errors, or lacks a key of the file: the others are enrolled",
+                ExitHelp.FILE + "the file is missing or cannot be read",
+                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
+                ExitHelp.FOREIGN + "the file belongs to another cluster",
+                ExitHelp.REFUSED + "the file was changed, or a key is enrolled with other values",
+                ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateRecoverCommand extends BaseCommand {
         private static final Duration LIMIT = Duration.ofSeconds(60);

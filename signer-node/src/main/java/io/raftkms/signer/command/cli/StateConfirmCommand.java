@@ -24,12 +24,12 @@ import picocli.CommandLine.Option;
             "A chain with rpc in its configuration does not need this command: the leader reads that chain by itself."
         },
         exitCodeList = {
-            "0:the mark is confirmed",
-            "2:wrong options or arguments",
-            "10:the configuration has errors, or lacks this chain",
-            "15:the member is not running, or the leader runs an older version",
-            "22:the mark was not confirmed in time, or the key is paused, sealed or not enrolled",
-            "32:no leader within 10 s, or the outcome is unknown"
+            ExitHelp.OK + "the mark is confirmed",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.WRONG_PLACE + "the member is not running, or the leader runs an older version",
+            ExitHelp.REFUSED + "the mark was not confirmed in time, or the key is paused, sealed or not enrolled",
+            ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
     @Mixin

@@ -40,14 +40,14 @@ import picocli.CommandLine.Parameters;
             "Without --final, only a bundle is written, which no signer accepts as a state file."
         },
         exitCodeList = {
-            "0:the file is written",
-            "2:wrong options or arguments",
-            "10:the configuration has errors, or lacks this chain",
-            "11:the output file exists or cannot be written",
-            "12:the key cannot sign now",
-            "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-            "22:the export is refused, or nobody confirmed that the key is to be sealed",
-            "32:no leader within 10 s, or the outcome is unknown"
+            ExitHelp.OK + "the file is written",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.FILE + "the output file exists or cannot be written",
+            ExitHelp.KEY + "the key cannot sign now",
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED + "the export is refused, or nobody confirmed that the key is to be sealed",
+            ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateExportCommand extends BaseCommand {
     @Mixin
@@ -236,11 +236,11 @@ final class StateExportCommand extends BaseCommand {
             description =
                     "Check a bundle of state export against the CA certificate of its cluster, and show what is in it. Works offline.",
             exitCodeList = {
-                "0:a member of the cluster signed it, and nothing was changed",
-                "2:wrong options or arguments",
-                "11:a file is missing or unreadable",
-                "13:the CA certificate cannot be used",
-                "22:it is not a bundle of this cluster, or it was changed"
+                ExitHelp.OK + "a member of the cluster signed it, and nothing was changed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "a file is missing or unreadable",
+                ExitHelp.TLS + "the CA certificate cannot be used",
+                ExitHelp.REFUSED + "it is not a bundle of this cluster, or it was changed"
             })
     static final class StateVerifyCommand extends BaseCommand {
         @Parameters(paramLabel = "BUNDLE", description = "File that state export --format bundle wrote.")

@@ -23,12 +23,13 @@ import picocli.CommandLine.Mixin;
                     + " member while it leads. Then restart the validator node, so that it asks again."
         },
         exitCodeList = {
-            "0:no guessed vote is left",
-            "2:wrong options or arguments",
-            "10:the configuration has errors, or lacks this chain",
-            "15:the member is not running",
-            "22:it is not certain that the vote was not signed, or not confirmed, or another member leads",
-            "32:no leader within 10 s, or the outcome is unknown"
+            ExitHelp.OK + "no guessed vote is left",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED
+                    + "it is not certain that the vote was not signed, or not confirmed, or another member leads",
+            ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateFreeCommand extends MemberCommand<FreeReport> {
     @Mixin

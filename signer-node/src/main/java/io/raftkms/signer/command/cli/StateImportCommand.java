@@ -46,14 +46,15 @@ import picocli.CommandLine.Parameters;
             "If the file proves the last signature, it can be repeated; otherwise only its position is kept."
         },
         exitCodeList = {
-            "0:the key is enrolled, or --dry-run showed what would be",
-            "2:wrong options or arguments",
-            "10:the configuration has errors, or lacks this chain",
-            "11:the file is missing or unreadable",
-            "15:the member is not running, or the key is sealed and another member leads",
-            "22:the file or the enrolment is refused, nobody confirmed that the old signer is stopped, or it still"
+            ExitHelp.OK + "the key is enrolled, or --dry-run showed what would be",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.FILE + "the file is missing or unreadable",
+            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member leads",
+            ExitHelp.REFUSED
+                    + "the file or the enrolment is refused, nobody confirmed that the old signer is stopped, or it still"
                     + " signs",
-            "32:no leader within 10 s, or the outcome is unknown"
+            ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateImportCommand extends BaseCommand {
     /** A move takes less than an hour. */

@@ -29,10 +29,10 @@ import picocli.CommandLine.Parameters;
             "In the directory of a running member, a file that is being written can look damaged."
         },
         exitCodeList = {
-            "0:shown, and all of it can be read",
-            "2:wrong options or arguments",
-            "11:there is no data directory, or it cannot be read",
-            "20:shown, and something in it is damaged"
+            ExitHelp.OK + "shown, and all of it can be read",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FILE + "there is no data directory, or it cannot be read",
+            ExitHelp.STATE + "shown, and something in it is damaged"
         })
 public final class StateInspectCommand extends BaseCommand {
     @Parameters(paramLabel = "DATA_DIR", description = "A member's data directory, or a copy.")

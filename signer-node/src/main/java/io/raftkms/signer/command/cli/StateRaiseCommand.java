@@ -26,12 +26,13 @@ import picocli.CommandLine.Option;
             "With --chain-waits and without --height, find the height at which the chain is halted, show it, and ask."
         },
         exitCodeList = {
-            "0:the high-water mark is set",
-            "2:wrong options or arguments",
-            "10:the configuration has errors, or lacks this chain",
-            "15:the member is not running, or the leader runs an older version: run it on the leader's host",
-            "22:the high-water mark is already higher, the key is sealed or not enrolled, or the chain does not wait",
-            "32:no leader within 10 s, or the outcome is unknown"
+            ExitHelp.OK + "the high-water mark is set",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED
+                    + "the high-water mark is already higher, the key is sealed or not enrolled, or the chain does not wait",
+            ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Mixin
