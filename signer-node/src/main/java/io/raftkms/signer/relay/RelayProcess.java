@@ -1,5 +1,6 @@
 package io.raftkms.signer.relay;
 
+import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.Fault.MemberFaultException;
 import io.raftkms.consensus.Silence;
@@ -22,18 +23,18 @@ import io.raftkms.signer.common.message.Reason;
 import io.raftkms.signer.member.admin.AdminServer;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.admin.RelayReports.FromRelay;
-import io.raftkms.signer.member.metrics.LinkGauges;
+import io.raftkms.signer.member.metrics.LinkMetrics;
+import io.raftkms.signer.member.metrics.MetricFamily;
+import io.raftkms.signer.member.metrics.MetricRegistry;
 import io.raftkms.signer.member.signing.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.member.signing.DecisionLog;
 import io.raftkms.signer.member.signing.LinkSettings;
 import io.raftkms.signer.member.signing.LinkSettings.LinkTimings;
-import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import io.raftkms.signer.member.signing.RelaySignatureService;
 import io.raftkms.signer.member.signing.ValidatorLinks;
 import io.raftkms.signer.member.signing.ValidatorLinks.LeaderWatch;
 import io.raftkms.signer.member.signing.ValidatorLinks.LinkCollaborators;
 import io.raftkms.signer.relay.KnownMembers.SavedMembers;
-import io.raftkms.signer.relay.RelayMetrics.Family;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -65,7 +66,9 @@ public final class RelayProcess implements AutoCloseable {
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
 
     private final ExecutorService files = DaemonThreads.pool("relay-files", 1);
-    private final RelayMetrics metrics = new RelayMetrics();
+    private final MetricRegistry metrics = new MetricRegistry();
+    private final LinkMetrics linkMetrics = LinkMetrics.ofRelay(metrics);
+    private final Counter secondAsks = metrics.counter(MetricFamily.RELAY_SECOND_ASKS.series());
     private final KnownMembers members;
     private final ValidatorLinks links;
     private final RelayReadiness readiness;
@@ -133,10 +136,9 @@ public final class RelayProcess implements AutoCloseable {
                 plan,
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
-                        new RelaySignatureService(
-                                members, timer, System::nanoTime, metrics::askedAnother, () -> instance),
+                        new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, () -> instance),
                         watch,
-                        List.of(new DecisionLog(), metrics),
+                        List.of(new DecisionLog(), linkMetrics),
                         clock,
                         HostNames.ofTheSystem()::addresses,
                         chain -> true,
@@ -159,25 +161,21 @@ public final class RelayProcess implements AutoCloseable {
     }
 
     private void listen(RelayConfiguration configuration, RelayIdentity identity, Clock clock) {
-        metrics.gauge(Family.READY, () -> readiness.whyNotReady().isEmpty() ? 1 : 0);
-        metrics.gauge(Family.CLUSTER_READY, () -> members.whyNoCluster().isEmpty() ? 1 : 0);
+        metrics.gauge(
+                MetricFamily.RELAY_READY.series(), () -> readiness.whyNotReady().isEmpty() ? 1 : 0);
+        metrics.gauge(
+                MetricFamily.RELAY_CLUSTER_READY.series(),
+                () -> members.whyNoCluster().isEmpty() ? 1 : 0);
         metrics.gauges(
-                Family.CHAIN_NOT_READY,
+                MetricFamily.RELAY_CHAIN_NOT_READY,
                 readings -> readiness
                         .chains()
                         .forEach((chain, why) ->
                                 readings.add(1, chain, why.code().word())));
-        metrics.gauges(Family.LINKS_BY_STATE, readings -> LinkGauges.states(links.status(), readings));
-        metrics.gauges(Family.LINK_ERRORS, readings -> LinkGauges.errors(links.status(), readings));
-        metrics.gauge(Family.MEMBERS, members::answeringCount);
-        metrics.gauge(Family.LINKS, () -> links.status().size());
+        linkMetrics.watch(links::status);
+        metrics.gauge(MetricFamily.RELAY_MEMBERS.series(), members::answeringCount);
         metrics.gauge(
-                Family.LINKS_ADMITTED,
-                () -> links.status().stream()
-                        .filter(link -> link.state() == LinkState.ADMITTED)
-                        .count());
-        metrics.gauge(
-                Family.CERTIFICATE_LEFT,
+                MetricFamily.RELAY_CERTIFICATE_LEFT.series(),
                 () -> Duration.between(clock.instant(), identity.until()).toSeconds());
         http = Optional.of(AdminServer.vertx());
         httpPort = AdminServer.ofRelay(http.get(), () -> readiness.whyNotReady().map(Reason::toString), metrics::text)

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Every family of metrics that a member shows. Nothing can be registered that is missing here, and docs/metrics.md is
+ * Every family of metrics that a member or a relay shows. Nothing can be registered that is missing here, and docs/metrics.md is
  * made from it. Names, types and labels are final, because operators' alerts and dashboards use them. A new label may
  * only have chains, members, or a few fixed words as values, so that there are never many series.
  */
@@ -157,7 +157,54 @@ public enum MetricFamily {
             "version",
             "runtime"),
     PROCESS_START(Type.GAUGE, "process_start_time_seconds", "When this process started, in seconds since 1970"),
-    CLOCK(Type.GAUGE, "raftkms_time_seconds", "This member's clock, in seconds since 1970");
+    CLOCK(Type.GAUGE, "raftkms_time_seconds", "This member's clock, in seconds since 1970"),
+
+    // Members count the same requests, so a relay has names of its own: a sum over all processes counts nothing twice.
+    RELAY_REQUESTS(
+            Type.COUNTER,
+            "raftkms_relay_requests_total",
+            "Requests of validator nodes, by how they ended",
+            "chain",
+            "validator",
+            "kind",
+            "outcome"),
+    RELAY_UNSIGNED(
+            Type.COUNTER,
+            "raftkms_relay_unsigned_total",
+            "Requests that were refused or got no answer, by the code of the reason",
+            "chain",
+            "code"),
+    RELAY_SIGNATURE_SECONDS(
+            Type.HISTOGRAM,
+            "raftkms_relay_signature_seconds",
+            "Time from a whole request to its signature, as the node feels it",
+            "chain",
+            "kind"),
+    RELAY_SECOND_ASKS(
+            Type.COUNTER, "raftkms_relay_second_asks_total", "Requests for which more than one member was asked"),
+    RELAY_READY(Type.GAUGE, "raftkms_relay_ready", "1 if `/readyz` answers 200"),
+    RELAY_CLUSTER_READY(Type.GAUGE, "raftkms_relay_cluster_ready", "1 if a member that has a leader answers the relay"),
+    RELAY_CHAIN_NOT_READY(
+            Type.GAUGE,
+            "raftkms_relay_chain_not_ready",
+            "1 for each chain whose votes would not be signed, with the code of the reason",
+            "chain",
+            "code"),
+    RELAY_MEMBERS(Type.GAUGE, "raftkms_relay_members_answering", "Members that answer the relay"),
+    RELAY_LINKS(Type.GAUGE, "raftkms_relay_links", "Links to validator nodes"),
+    RELAY_LINKS_ADMITTED(Type.GAUGE, "raftkms_relay_links_admitted", "Links on which a validator node asks the relay"),
+    RELAY_LINKS_BY_STATE(
+            Type.GAUGE, "raftkms_relay_links_by_state", "Links to validator nodes in each state", "chain", "state"),
+    RELAY_LINK_ERRORS(
+            Type.GAUGE,
+            "raftkms_relay_link_errors",
+            "Links without a connection, by the code of their last error",
+            "chain",
+            "code"),
+    RELAY_CERTIFICATE_LEFT(
+            Type.GAUGE,
+            "raftkms_relay_certificate_seconds_left",
+            "Time until the relay's certificate expires; negative afterwards");
 
     /** Types of Prometheus. */
     public enum Type {
@@ -198,6 +245,11 @@ public enum MetricFamily {
 
     public List<String> labels() {
         return labels;
+    }
+
+    /** Whether relays show this family. Members show all others. */
+    public boolean isOfRelay() {
+        return metricName.startsWith("raftkms_relay_");
     }
 
     public Series series(String... values) {

@@ -15,11 +15,10 @@ import io.raftkms.signer.common.OwnProgram;
 import io.raftkms.signer.member.admin.ClusterReport;
 import io.raftkms.signer.member.admin.ClusterReport.MemberFacts;
 import io.raftkms.signer.member.audit.AuditLog;
-import io.raftkms.signer.member.metrics.LinkGauges;
 import io.raftkms.signer.member.metrics.MetricFamily;
+import io.raftkms.signer.member.metrics.Readings;
 import io.raftkms.signer.member.metrics.SignerMetrics;
 import io.raftkms.signer.member.signing.LinkStatus;
-import io.raftkms.signer.member.signing.LinkStatus.LinkState;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +118,7 @@ final class MemberGauges {
 
     /** While a member is being replaced, the old and the new one have the same name: the larger value counts. */
     private static void eachMember(
-            SignerMetrics.Readings readings, GroupStatus group, Function<GroupStatus.Member, Optional<Double>> value) {
+            Readings readings, GroupStatus group, Function<GroupStatus.Member, Optional<Double>> value) {
         Map<String, Double> byName = new TreeMap<>();
         for (GroupStatus.Member member : group.members()) {
             value.apply(member).ifPresent(number -> byName.merge(member.id().name(), number, Math::max));
@@ -190,14 +189,7 @@ final class MemberGauges {
     }
 
     void ofLinks(Supplier<List<LinkStatus>> links) {
-        metrics.gauge(MetricFamily.LINKS.series(), () -> links.get().size());
-        metrics.gauge(
-                MetricFamily.LINKS_ADMITTED.series(),
-                () -> links.get().stream()
-                        .filter(link -> link.state() == LinkState.ADMITTED)
-                        .count());
-        metrics.gauges(MetricFamily.LINKS_BY_STATE, readings -> LinkGauges.states(links.get(), readings));
-        metrics.gauges(MetricFamily.LINK_ERRORS, readings -> LinkGauges.errors(links.get(), readings));
+        metrics.links(links);
     }
 
     /**

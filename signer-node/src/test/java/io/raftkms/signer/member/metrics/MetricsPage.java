@@ -5,7 +5,6 @@ import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.member.admin.ChainState;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkStatus.LinkState;
-import io.raftkms.signer.relay.RelayMetrics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -47,10 +46,7 @@ final class MetricsPage {
                 | metric | type | labels | meaning |
                 |---|---|---|---|
                 """);
-        for (MetricFamily family : MetricFamily.values()) {
-            String type = family.type().text();
-            row(page, quoted(List.of(family.metricName())), type, quoted(family.labels()), family.help());
-        }
+        families(page, false);
         page.append("""
 
                 ## Of a relay
@@ -60,10 +56,7 @@ final class MetricsPage {
                 | metric | type | labels | meaning |
                 |---|---|---|---|
                 """);
-        for (RelayMetrics.Family family : RelayMetrics.Family.values()) {
-            String type = family.type().text();
-            row(page, quoted(List.of(family.metricName())), type, quoted(family.labels()), family.help());
-        }
+        families(page, true);
         page.append("""
 
                 ## Labels
@@ -87,6 +80,15 @@ final class MetricsPage {
                 "of a link: " + words(LinkState.values(), LinkState::text) + "; of a [chain](status.md): "
                         + words(ChainState.values(), ChainState::word));
         return page.toString();
+    }
+
+    private static void families(StringBuilder page, boolean ofRelay) {
+        for (MetricFamily family : MetricFamily.values()) {
+            if (family.isOfRelay() == ofRelay) {
+                String type = family.type().text();
+                row(page, quoted(List.of(family.metricName())), type, quoted(family.labels()), family.help());
+            }
+        }
     }
 
     private static void row(StringBuilder page, String... cells) {

@@ -7,6 +7,7 @@ import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.common.PhaseTimes.Phase;
 import io.raftkms.signer.common.message.ReasonCode;
 import io.raftkms.signer.member.metrics.SignerMetrics.PhaseTotals;
+import io.raftkms.signer.member.signing.LinkEvents;
 import io.raftkms.signer.member.signing.LinkEvents.Outcome;
 import io.raftkms.signer.member.signing.LinkSettings.LinkId;
 import io.raftkms.signer.member.signing.Requests;
@@ -197,6 +198,32 @@ class SignerMetricsTest {
 
         assertThat(families("# HELP ")).containsExactlyElementsOf(families("# TYPE "));
         assertThat(lines()).contains("# HELP raftkms_term Raft term");
+    }
+
+    /** A sum over all processes must count no request twice. */
+    @Test
+    void aRelayShowsTheSameAboutItsLinksUnderNamesOfItsOwn() {
+        MetricRegistry relay = new MetricRegistry();
+        LinkMetrics links = LinkMetrics.ofRelay(relay);
+        links.watch(List::of);
+        metrics.links(List::of);
+        for (LinkEvents events : List.of(links, metrics)) {
+            events.answered(LINK, VOTE, Outcome.SIGNED, Optional.empty(), Duration.ofMillis(2));
+            events.answered(LINK, VOTE, Outcome.REFUSED, Optional.of(ReasonCode.CONFLICT.because()), Duration.ZERO);
+        }
+
+        List<String> series =
+                relay.text().lines().filter(line -> !line.startsWith("#")).toList();
+        assertThat(series)
+                .contains(
+                        "raftkms_relay_unsigned_total{chain=\"test-chain\",code=\"conflict\"} 1",
+                        "raftkms_relay_links 0")
+                .allMatch(line -> line.startsWith("raftkms_relay_"));
+        assertThat(lines())
+                .containsAll(series.stream()
+                        .map(line -> line.replace("_relay_", "_"))
+                        .toList())
+                .noneMatch(line -> line.contains("raftkms_relay_"));
     }
 
     private List<String> families(String comment) {
