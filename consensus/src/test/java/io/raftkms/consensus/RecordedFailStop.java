@@ -1,16 +1,17 @@
 package io.raftkms.consensus;
 
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records the faults that would end the process. */
 public final class RecordedFailStop implements FailStop {
-    private final List<Fault> faults = new CopyOnWriteArrayList<>();
+    private final List<MessageCode> faults = new CopyOnWriteArrayList<>();
     private final List<String> details = new CopyOnWriteArrayList<>();
 
     @Override
-    public void halt(Fault fault, String detail, Throwable cause) {
+    public void halt(MessageCode fault, String detail, Throwable cause) {
         details.add(detail);
         faults.add(fault);
     }
@@ -20,7 +21,7 @@ public final class RecordedFailStop implements FailStop {
         return details;
     }
 
-    public List<Fault> faults() {
+    public List<MessageCode> faults() {
         return faults;
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.Fault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.GroupStatus.Leadership;
@@ -290,8 +290,8 @@ public interface ClusterMember extends AutoCloseable {
          * unexpected member, or it is out of date. Called for every such handshake, from any thread; must return at
          * once.
          *
-         * @param fault {@link Fault#IDENTITY_MISMATCH} or one of the {@code TLS_CERTIFICATE_} faults
+         * @param fault {@link MessageCode#IDENTITY_MISMATCH} or one of the {@code TLS_CERTIFICATE_} faults
          */
-        default void refused(Fault fault, String detail) {}
+        default void refused(MessageCode fault, String detail) {}
     }
 }

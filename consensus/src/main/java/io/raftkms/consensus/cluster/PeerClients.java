@@ -1,8 +1,8 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
@@ -82,7 +82,7 @@ public final class PeerClients implements AutoCloseable {
             }
         } catch (SSLException e) {
             close();
-            throw new MemberFaultException(Fault.TLS_MATERIAL_INVALID, "This Java cannot use the TLS material.", e);
+            throw new MemberFaultException(MessageCode.TLS_INVALID, "This Java cannot use the TLS material.", e);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;

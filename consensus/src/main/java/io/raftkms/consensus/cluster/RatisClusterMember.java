@@ -1,10 +1,10 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.GroupStatus.Leadership;
@@ -248,7 +248,7 @@ public final class RatisClusterMember implements ClusterMember {
             }
 
             @Override
-            public void refused(Fault fault, String text) {
+            public void refused(MessageCode fault, String text) {
                 failStop.halt(fault, text, null);
             }
         };
@@ -262,7 +262,7 @@ public final class RatisClusterMember implements ClusterMember {
         } catch (MemberFaultException e) {
             failStop.target.halt(e.fault(), e.getMessage(), e.getCause());
         } catch (RuntimeException | Error e) {
-            failStop.target.halt(Fault.RAFT_START_FAILED, "Raft did not start: " + PlainCause.of(e), e);
+            failStop.target.halt(MessageCode.RAFT_START_FAILED, "Raft did not start: " + PlainCause.of(e), e);
         }
     }
 
@@ -589,7 +589,7 @@ public final class RatisClusterMember implements ClusterMember {
         }
 
         @Override
-        public void halt(Fault fault, String detail, Throwable cause) {
+        public void halt(MessageCode fault, String detail, Throwable cause) {
             if (armed) {
                 // Do not write to the program's log before this: a blocked log must not keep the member from ending.
                 target.halt(fault, detail, cause);

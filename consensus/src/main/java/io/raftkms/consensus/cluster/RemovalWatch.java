@@ -1,6 +1,6 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.Fault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
@@ -61,7 +61,7 @@ final class RemovalWatch implements Runnable {
         if (removed && (!joins || wasEverMember())) {
             halt(how);
         } else {
-            member.failStop.halt(Fault.RAFT_CLOSED, how, null);
+            member.failStop.halt(MessageCode.RAFT_CLOSED, how, null);
         }
     }
 
@@ -90,7 +90,7 @@ final class RemovalWatch implements Runnable {
 
     private void halt(String how) {
         member.failStop.halt(
-                Fault.MEMBER_REMOVED,
+                MessageCode.MEMBER_REMOVED,
                 "The cluster has removed member " + self + " and continues without it. " + how,
                 null);
     }

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -125,7 +125,7 @@ final class RunningRaft {
         try {
             division = server.getDivision(member.layout.groupId());
         } catch (IOException e) {
-            throw new MemberFaultException(Fault.RAFT_START_FAILED, "Raft has no group: " + e.getMessage(), e);
+            throw new MemberFaultException(MessageCode.RAFT_START_FAILED, "Raft has no group: " + e.getMessage(), e);
         }
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
@@ -234,7 +234,7 @@ final class RunningRaft {
             return port.bindFailure(failure);
         }
         return new MemberFaultException(
-                Fault.RAFT_START_FAILED, "Raft did not start: " + failure.getMessage(), failure);
+                MessageCode.RAFT_START_FAILED, "Raft did not start: " + failure.getMessage(), failure);
     }
 
     /** Called for each new leader, before the first entry of its term is accepted: the vote file must not be older. */
@@ -362,7 +362,7 @@ final class RunningRaft {
                 LOG.debug("a periodic check ran while Raft was shutting down", e);
             }
         } catch (Error e) {
-            member.failStop.halt(Fault.RAFT_WORKER_DEAD, "A periodic check died", e);
+            member.failStop.halt(MessageCode.RAFT_WORKER_DEAD, "A periodic check died", e);
             throw e;
         }
     }

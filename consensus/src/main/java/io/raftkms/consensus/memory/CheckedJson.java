@@ -1,5 +1,6 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.util.DefaultIndenter;
@@ -9,8 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DiskFault.Remedy;
 import io.raftkms.protocol.Sha256;
 import java.io.IOException;
@@ -174,7 +174,7 @@ final class CheckedJson {
          */
         MemberFaultException refusal(String what, Path file) {
             return new MemberFaultException(
-                    Fault.FORMAT_UNKNOWN,
+                    MessageCode.FORMAT_VERSION_UNKNOWN,
                     "The " + what + " " + file + " was written by another version of raftkms: " + getMessage() + ". "
                             + Remedy.NEWER_PROGRAM,
                     this);

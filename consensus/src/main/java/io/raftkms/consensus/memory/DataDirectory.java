@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DiskFault.Remedy;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -100,13 +100,13 @@ public record DataDirectory(Path root) {
     /**
      * Locks the directory for this process, until the lock is closed or the process ends.
      *
-     * @throws MemberFaultException {@link Fault#DATA_DIRECTORY_LOCKED} if another process has locked it, {@link
-     *     Fault#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
+     * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_IN_USE} if another process has locked it, {@link
+     *     MessageCode#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
      */
     public DataLock lock() throws MemberFaultException {
         if (!Files.isDirectory(root)) {
             throw new MemberFaultException(
-                    Fault.DATA_DIRECTORY_UNUSABLE,
+                    MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "There is no data directory " + root
                             + ". If a volume is not mounted or the path is wrong, fix that."
                             + " Only init creates the directory, for a new member; start never does.");
@@ -115,7 +115,7 @@ public record DataDirectory(Path root) {
             return DataLock.take(this);
         } catch (IOException e) {
             throw new MemberFaultException(
-                    Fault.DATA_DIRECTORY_UNUSABLE,
+                    MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Remedy.ACCESS,
                     e);
         }
@@ -157,7 +157,7 @@ public record DataDirectory(Path root) {
 
         private static MemberFaultException locked(DataDirectory directory, String holder, Throwable cause) {
             return new MemberFaultException(
-                    Fault.DATA_DIRECTORY_LOCKED,
+                    MessageCode.DATA_DIRECTORY_IN_USE,
                     "The data directory " + directory.root() + " is in use by " + holder + ". Only one member may use a"
                             + " directory: stop that process first, or give this member its own home.",
                     cause);
@@ -228,7 +228,7 @@ public record DataDirectory(Path root) {
          * Records which directories exist now. Raft must already have created its own.
          *
          * @param group name of the Raft group's directory
-         * @throws MemberFaultException {@link Fault#DATA_DIRECTORY_GONE} if something is already missing
+         * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_GONE} if something is already missing
          */
         public static DirectoryWatch of(DataDirectory data, String group, FailStop failStop)
                 throws MemberFaultException {
@@ -238,7 +238,7 @@ public record DataDirectory(Path root) {
                 try {
                     keys.put(path, key(path));
                 } catch (IOException e) {
-                    throw new MemberFaultException(Fault.DATA_DIRECTORY_GONE, gone(path, DiskFault.reason(e)), e);
+                    throw new MemberFaultException(MessageCode.DATA_DIRECTORY_GONE, gone(path, DiskFault.reason(e)), e);
                 }
             }
             return new DirectoryWatch(keys, failStop);
@@ -265,7 +265,7 @@ public record DataDirectory(Path root) {
 
         private void halt(String detail, IOException cause) {
             halted = true;
-            failStop.halt(Fault.DATA_DIRECTORY_GONE, detail, cause);
+            failStop.halt(MessageCode.DATA_DIRECTORY_GONE, detail, cause);
         }
 
         /** Device and inode number, because a new file could have the same name. */

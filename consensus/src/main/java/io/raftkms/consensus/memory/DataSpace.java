@@ -1,7 +1,7 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataDirectory.DirectoryWatch;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -50,7 +50,7 @@ public final class DataSpace {
     private void requireDirectory(IOException cause) throws MemberFaultException {
         if (!Files.isDirectory(directory.root())) {
             throw new MemberFaultException(
-                    Fault.DATA_DIRECTORY_GONE,
+                    MessageCode.DATA_DIRECTORY_GONE,
                     DirectoryWatch.gone(directory.root(), directory.root() + " does not exist"),
                     cause);
         }

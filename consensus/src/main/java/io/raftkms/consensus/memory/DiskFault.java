@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.memory.DataDirectory.DirectoryWatch;
 import java.io.IOException;
@@ -24,28 +24,28 @@ public final class DiskFault {
      * The fault for a failed write, fsync or open. An unknown message, for example in another language, counts as a
      * failed write, after which the process is not restarted automatically.
      */
-    public static Fault kind(Throwable failure) {
+    public static MessageCode kind(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains(NO_DESCRIPTOR)) {
-                return Fault.FILE_LIMIT;
+                return MessageCode.FILE_LIMIT;
             }
         }
-        return Fault.DISK_WRITE_FAILED;
+        return MessageCode.DISK_WRITE_FAILED;
     }
 
     static MemberFaultException reading(Path file, IOException cause) {
         if (Files.exists(file.getParent()) && !Files.isDirectory(file.getParent())) {
             return new MemberFaultException(
-                    Fault.DATA_DIRECTORY_UNUSABLE, file.getParent() + " is not a directory. " + Remedy.ACCESS, cause);
+                    MessageCode.DATA_DIRECTORY_UNUSABLE, file.getParent() + " is not a directory. " + Remedy.ACCESS, cause);
         }
         if (cause instanceof AccessDeniedException) {
             return new MemberFaultException(
-                    Fault.DATA_DIRECTORY_UNUSABLE,
+                    MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "No permission for " + cause.getMessage() + ". " + Remedy.ACCESS,
                     cause);
         }
         return new MemberFaultException(
-                Fault.DISK_READ_FAILED, "Cannot read " + file + ": " + reason(cause) + ". " + Remedy.DISK, cause);
+                MessageCode.DISK_READ_FAILED, "Cannot read " + file + ": " + reason(cause) + ". " + Remedy.DISK, cause);
     }
 
     static MemberFaultException writing(Path file, IOException cause) {
@@ -63,7 +63,7 @@ public final class DiskFault {
     static IllegalStateException halt(FailStop failStop, Path file, Throwable cause) {
         boolean gone = cause instanceof NoSuchFileException && Files.notExists(file.getParent());
         String detail = gone ? DirectoryWatch.gone(file.getParent(), reason(cause)) : sentence(file, cause);
-        failStop.halt(gone ? Fault.DATA_DIRECTORY_GONE : kind(cause), detail, cause);
+        failStop.halt(gone ? MessageCode.DATA_DIRECTORY_GONE : kind(cause), detail, cause);
         return new IllegalStateException(detail, cause);
     }
 
@@ -88,7 +88,7 @@ public final class DiskFault {
     }
 
     private static String sentence(Path file, Throwable cause) {
-        if (kind(cause) == Fault.FILE_LIMIT) {
+        if (kind(cause) == MessageCode.FILE_LIMIT) {
             return "Cannot open " + file + ": " + reason(cause) + ". " + Remedy.DESCRIPTORS;
         }
         return "Cannot write or fsync " + file + ": " + reason(cause)

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DiskFault.Remedy;
 import io.raftkms.consensus.memory.LogScan.SegmentScan;
 import java.io.IOException;
@@ -138,7 +138,7 @@ public final class GroupFile {
         }
         if (begun && !Files.exists(files.configurationFile())) {
             throw new MemberFaultException(
-                    Fault.RAFT_GROUP_FILE_DAMAGED,
+                    MessageCode.RAFT_GROUP_FILE_DAMAGED,
                     "The membership file " + files.configurationFile() + " is missing, although there is a snapshot or"
                             + " the log lacks its first entries: the members of the cluster are unknown here. "
                             + Remedy.REPLACE);
@@ -165,7 +165,7 @@ public final class GroupFile {
 
     private static MemberFaultException damaged(Path file, Exception cause) {
         return new MemberFaultException(
-                Fault.RAFT_GROUP_FILE_DAMAGED,
+                MessageCode.RAFT_GROUP_FILE_DAMAGED,
                 "The membership file " + file
                         + " does not list the members of a Raft group, and no other file here reliably does. "
                         + Remedy.REPLACE,

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.HelloAnswers.MissedGroup;
@@ -440,7 +440,7 @@ public final class HelloExchange implements AutoCloseable {
         void accepted();
 
         /** This member must end, even if Raft is already running. */
-        void refused(Fault fault, String text);
+        void refused(MessageCode fault, String text);
     }
 
     /** Sends a hello request to another member. The future fails if no answer comes in time. */

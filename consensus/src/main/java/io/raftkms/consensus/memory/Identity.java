@@ -1,7 +1,7 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.CheckedJson.Fields;
@@ -45,8 +45,8 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
     /**
      * Reads the identity.
      *
-     * @throws MemberFaultException {@link Fault#IDENTITY_MISSING}, {@link Fault#IDENTITY_DAMAGED} or {@link
-     *     Fault#FORMAT_UNKNOWN}
+     * @throws MemberFaultException {@link MessageCode#IDENTITY_MISSING}, {@link MessageCode#IDENTITY_DAMAGED} or {@link
+     *     MessageCode#FORMAT_VERSION_UNKNOWN}
      */
     public static Identity read(DataDirectory directory) throws MemberFaultException {
         Path file = directory.identity();
@@ -54,7 +54,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
             return decode(Files.readAllBytes(file));
         } catch (NoSuchFileException e) {
             throw new MemberFaultException(
-                    Fault.IDENTITY_MISSING,
+                    MessageCode.IDENTITY_MISSING,
                     "There is no identity at " + file + ". Only init creates one, for a new member; start never does. "
                             + Remedy.MOUNT_OR_REPLACE,
                     e);
@@ -62,7 +62,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
             throw e.refusal("identity file", file);
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
-                    Fault.IDENTITY_DAMAGED,
+                    MessageCode.IDENTITY_DAMAGED,
                     "The identity file " + file + " is damaged: " + e.getMessage() + ". " + Remedy.REPLACE,
                     e);
         } catch (IOException e) {
@@ -73,7 +73,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
     /**
      * Compares the identity with the configuration.
      *
-     * @throws MemberFaultException {@link Fault#IDENTITY_MISMATCH} if they differ
+     * @throws MemberFaultException {@link MessageCode#IDENTITY_MISMATCH} if they differ
      */
     public void require(DataDirectory directory, String configuredCluster, MemberId configuredMember)
             throws MemberFaultException {
@@ -87,7 +87,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
 
     private static MemberFaultException mismatch(DataDirectory directory, String found, String configured) {
         return new MemberFaultException(
-                Fault.IDENTITY_MISMATCH,
+                MessageCode.IDENTITY_MISMATCH,
                 "The identity " + directory.identity() + " belongs to " + found + ", but the configuration belongs to "
                         + configured + ". Use the matching configuration and data directory; never run a data directory"
                         + " that was copied from another member.");

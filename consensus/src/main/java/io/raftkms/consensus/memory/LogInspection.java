@@ -1,6 +1,6 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;

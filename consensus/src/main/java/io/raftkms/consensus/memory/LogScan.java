@@ -1,7 +1,7 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.ledger.SnapshotCodec;
 import io.raftkms.consensus.ledger.SnapshotFormatException;
@@ -66,9 +66,9 @@ public record LogScan(
      * Reads and checks all files.
      *
      * @param wanted the entries whose terms {@link #requireReached} will need
-     * @throws MemberFaultException {@link Fault#RAFT_LOG_DAMAGED}, {@link Fault#RAFT_LOG_TORN}, {@link
-     *     Fault#RAFT_SNAPSHOT_DAMAGED}, {@link Fault#RAFT_GROUP_FILE_DAMAGED}, {@link Fault#VOTE_FILE_DAMAGED}, {@link
-     *     Fault#VOTE_FILE_OLD}
+     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_DAMAGED}, {@link MessageCode#RAFT_LOG_TORN}, {@link
+     *     MessageCode#SNAPSHOT_DAMAGED}, {@link MessageCode#RAFT_GROUP_FILE_DAMAGED}, {@link MessageCode#VOTE_FILE_DAMAGED}, {@link
+     *     MessageCode#VOTE_FILE_OLD}
      */
     static LogScan of(RaftFiles files, int maxRecordBytes, Collection<LogPosition> wanted) throws MemberFaultException {
         try {
@@ -118,7 +118,7 @@ public record LogScan(
 
     private static MemberFaultException snapshotDamaged(RaftFiles.Snapshot snapshot, String reason, Exception cause) {
         return new MemberFaultException(
-                Fault.RAFT_SNAPSHOT_DAMAGED,
+                MessageCode.SNAPSHOT_DAMAGED,
                 "The snapshot " + snapshot.file() + " is damaged: " + reason + ". " + Remedy.REPLACE,
                 cause);
     }
@@ -154,7 +154,7 @@ public record LogScan(
 
     private static MemberFaultException gap(RaftFiles.Segment segment, long due, RaftFiles.Segment previous) {
         return new MemberFaultException(
-                Fault.RAFT_LOG_DAMAGED,
+                MessageCode.RAFT_LOG_DAMAGED,
                 "The log segment " + segment.file() + " begins at entry " + segment.start() + ", but entry " + due
                         + " is expected"
                         + (previous == null ? "" : " after " + previous.file().getFileName())
@@ -178,7 +178,7 @@ public record LogScan(
 
     private static MemberFaultException voteDamaged(RaftFiles files, String what, Exception cause) {
         return new MemberFaultException(
-                Fault.VOTE_FILE_DAMAGED,
+                MessageCode.VOTE_FILE_DAMAGED,
                 "The vote file " + files.voteFile() + " " + what
                         + ", so this member may have cast a vote that it no longer knows of. " + Remedy.REPLACE,
                 cause);
@@ -191,7 +191,7 @@ public record LogScan(
         Long term = terms.get(snapshot.get().index());
         if (term != null && term != snapshot.get().term()) {
             throw new MemberFaultException(
-                    Fault.RAFT_SNAPSHOT_DAMAGED,
+                    MessageCode.SNAPSHOT_DAMAGED,
                     "The newest snapshot in " + files.snapshotDirectory() + " ends at " + snapshot.get()
                             + ", but the log beside it has term " + term
                             + " there: one of them belongs to another member. " + Remedy.REPLACE);
@@ -204,7 +204,7 @@ public record LogScan(
                 snapshot.map(LogPosition::term).orElse(0L));
         if (voteTerm < logTerm) {
             throw new MemberFaultException(
-                    Fault.VOTE_FILE_OLD,
+                    MessageCode.VOTE_FILE_OLD,
                     "The vote file " + files.voteFile() + " has term " + voteTerm
                             + ", but the log beside it reaches term " + logTerm
                             + ": it is an older copy, and later votes are lost. " + Remedy.REPLACE);
@@ -215,7 +215,7 @@ public record LogScan(
      * Requires that the log or snapshot still contains an entry that was applied.
      *
      * @param recordedIn the file that records the entry as applied, for the message
-     * @throws MemberFaultException {@link Fault#RAFT_DATA_LOST}
+     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_LOST}
      */
     void requireReached(RaftFiles files, LogPosition applied, String recordedIn) throws MemberFaultException {
         if (applied.index() > highestIndex()) {
@@ -241,7 +241,7 @@ public record LogScan(
 
     private static MemberFaultException lost(RaftFiles files, LogPosition applied, String recordedIn, String found) {
         return new MemberFaultException(
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 "The Raft data in " + files.groupDirectory() + " " + found + ", but " + recordedIn
                         + " says that this member has applied entry " + applied
                         + ": the directory was lost or replaced by an older copy. " + Remedy.MOUNT_OR_REPLACE);
@@ -274,7 +274,7 @@ public record LogScan(
          * Passes every entry to the consumer, also those before a damaged place.
          *
          * @return the last entry; empty if the segment is open and has none
-         * @throws MemberFaultException {@link Fault#RAFT_LOG_DAMAGED}, {@link Fault#RAFT_LOG_TORN}
+         * @throws MemberFaultException {@link MessageCode#RAFT_LOG_DAMAGED}, {@link MessageCode#RAFT_LOG_TORN}
          */
         static Optional<LogPosition> scan(
                 RaftFiles.Segment segment, int maxRecordBytes, Consumer<LogEntryProto> entries)
@@ -378,7 +378,7 @@ public record LogScan(
 
         private MemberFaultException torn(String reason, Exception cause) {
             return new MemberFaultException(
-                    Fault.RAFT_LOG_TORN,
+                    MessageCode.RAFT_LOG_TORN,
                     "The last record of the log, in " + segment.file() + " at byte " + end + ", is incomplete ("
                             + reason
                             + ") and nothing follows it: power was probably lost during the write. This member cannot know"
@@ -388,7 +388,7 @@ public record LogScan(
 
         private MemberFaultException damaged(String reason, Exception cause) {
             return new MemberFaultException(
-                    Fault.RAFT_LOG_DAMAGED,
+                    MessageCode.RAFT_LOG_DAMAGED,
                     "The log segment " + segment.file() + " is damaged at byte " + end + ": " + reason + ". "
                             + Remedy.REPLACE,
                     cause);

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.CheckedJson.Fields;
@@ -88,8 +88,8 @@ public record PeersFile(
      * Reads the file, or creates it on the first start.
      *
      * @param run the record of this start
-     * @throws MemberFaultException {@link Fault#PEERS_FILE_MISSING}, {@link Fault#PEERS_FILE_DAMAGED}, {@link
-     *     Fault#FORMAT_UNKNOWN} or {@link Fault#IDENTITY_MISMATCH}
+     * @throws MemberFaultException {@link MessageCode#PEERS_FILE_MISSING}, {@link MessageCode#PEERS_FILE_DAMAGED}, {@link
+     *     MessageCode#FORMAT_VERSION_UNKNOWN} or {@link MessageCode#IDENTITY_MISMATCH}
      */
     public static PeersFile open(DataDirectory directory, RunRecord run) throws MemberFaultException {
         Path file = directory.peers();
@@ -97,7 +97,7 @@ public record PeersFile(
             PeersFile read = decode(Files.readAllBytes(file));
             if (!read.member.equals(run.member())) {
                 throw new MemberFaultException(
-                        Fault.IDENTITY_MISMATCH,
+                        MessageCode.IDENTITY_MISMATCH,
                         "The file " + file + " belongs to another member: " + read.member + ", not " + run.member()
                                 + ". Files of one member must never be copied to another. " + Remedy.REPLACE);
             }
@@ -108,7 +108,7 @@ public record PeersFile(
             throw e.refusal("record of the other members", file);
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
-                    Fault.PEERS_FILE_DAMAGED,
+                    MessageCode.PEERS_FILE_DAMAGED,
                     "The file " + file + " is damaged: " + e.getMessage()
                             + ". It is written atomically, so a crash cannot be the cause. " + Remedy.REPLACE,
                     e);
@@ -124,7 +124,7 @@ public record PeersFile(
     private static PeersFile begin(DataDirectory directory, RunRecord run) throws MemberFaultException {
         if (run.raftMayExist()) {
             throw new MemberFaultException(
-                    Fault.PEERS_FILE_MISSING,
+                    MessageCode.PEERS_FILE_MISSING,
                     "There is no " + directory.peers() + " although this member has run before. " + Remedy.REPLACE);
         }
         PeersFile first = first(run.member(), run.startId());

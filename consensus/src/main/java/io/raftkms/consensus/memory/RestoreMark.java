@@ -1,6 +1,6 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.CheckedJson.Fields;
@@ -67,7 +67,7 @@ public record RunRecord(
     /**
      * Reads the record of the last start; empty before the first.
      *
-     * @throws MemberFaultException {@link Fault#RUN_RECORD_DAMAGED} or {@link Fault#FORMAT_UNKNOWN}
+     * @throws MemberFaultException {@link MessageCode#RUN_RECORD_DAMAGED} or {@link MessageCode#FORMAT_VERSION_UNKNOWN}
      */
     static Optional<RunRecord> read(DataDirectory directory) throws MemberFaultException {
         Path file = directory.run();
@@ -79,7 +79,7 @@ public record RunRecord(
             throw e.refusal("run record", file);
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
-                    Fault.RUN_RECORD_DAMAGED,
+                    MessageCode.RUN_RECORD_DAMAGED,
                     "The run record " + file + " is damaged: " + e.getMessage()
                             + ". It is written atomically, so a crash cannot be the cause. " + Remedy.REPLACE,
                     e);

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.DataDirectory.DataLock;
 import io.raftkms.consensus.memory.DiskFault.Remedy;
@@ -159,7 +159,7 @@ public record StartChecks(
         }
         if (!others.isEmpty()) {
             throw new MemberFaultException(
-                    Fault.RAFT_DATA_FOREIGN,
+                    MessageCode.RAFT_DATA_FOREIGN,
                     "The Raft directory " + directory.raft() + " holds the Raft group " + String.join(", ", others)
                             + ", but cluster " + clusterId + " is group " + raftGroup
                             + ": the directory belongs to another cluster. " + Remedy.MOUNT_OR_REPLACE);
@@ -172,7 +172,7 @@ public record StartChecks(
                 : Files.exists(directory.watermark()) ? directory.watermark() : directory.peers();
         if (raftHolds || Files.exists(beside)) {
             throw new MemberFaultException(
-                    Fault.RUN_RECORD_MISSING,
+                    MessageCode.RUN_RECORD_MISSING,
                     "There is no run record " + directory.run() + " although this member has run before: " + beside
                             + " exists. " + Remedy.REPLACE);
         }
@@ -181,7 +181,7 @@ public record StartChecks(
     private void requireOwn(RunRecord previous) throws MemberFaultException {
         if (!previous.member().equals(self)) {
             throw new MemberFaultException(
-                    Fault.IDENTITY_MISMATCH,
+                    MessageCode.IDENTITY_MISMATCH,
                     "The run record " + directory.run() + " belongs to another member: " + previous.member() + ", not "
                             + self + ". Files of one member must never be copied to another. " + Remedy.REPLACE);
         }
@@ -189,7 +189,7 @@ public record StartChecks(
 
     private static MemberFaultException raftGone(RaftFiles files, RunRecord previous) {
         return new MemberFaultException(
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 "There is no Raft data in " + files.groupDirectory() + ", but run.json says that this member "
                         + previous.lastApplied()
                                 .map(l -> "has applied entry " + l)
@@ -284,7 +284,7 @@ public record StartChecks(
         /**
          * Requires that an entry, or a snapshot that ends with it, can belong to the log that this member had.
          *
-         * @throws MemberFaultException {@link Fault#WATERMARK_REGRESSION}
+         * @throws MemberFaultException {@link MessageCode#WATERMARK_REGRESSION}
          */
         public void require(LogPosition entry) throws MemberFaultException {
             Map.Entry<Long, Long> before = terms.floorEntry(entry.index());
@@ -299,7 +299,7 @@ public record StartChecks(
 
         private static MemberFaultException otherLog(LogPosition entry, Map.Entry<Long, Long> known) {
             return new MemberFaultException(
-                    Fault.WATERMARK_REGRESSION,
+                    MessageCode.WATERMARK_REGRESSION,
                     "The cluster's log has entry " + entry + ", but this member has already applied entry "
                             + new LogPosition(known.getValue(), known.getKey()) + ": the two logs differ. "
                             + OTHERS_RESTORED);

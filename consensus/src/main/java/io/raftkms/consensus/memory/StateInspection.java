@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.DataDirectory.LockHolder;
@@ -125,7 +125,7 @@ public record StateInspection(
         try {
             return Found.of(Identity.read(directory));
         } catch (MemberFaultException e) {
-            return e.fault() == Fault.IDENTITY_MISSING ? Found.missing() : Found.damaged(e.getMessage());
+            return e.fault() == MessageCode.IDENTITY_MISSING ? Found.missing() : Found.damaged(e.getMessage());
         }
     }
 

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import java.io.IOException;

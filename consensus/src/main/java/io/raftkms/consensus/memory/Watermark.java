@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.CheckedJson.UnknownFormatException;
 import io.raftkms.consensus.memory.DiskFault.Remedy;
@@ -32,24 +32,24 @@ import java.util.concurrent.ConcurrentHashMap;
  * <table>
  * <caption>Effect of an applied mark; the first row that matches decides</caption>
  * <tr><td>its entry cannot belong to the same log as the recorded entry: same index but another term or mark; lower index but higher term;
- *     higher index but lower term</td><td>{@link Fault#WATERMARK_REGRESSION} ends the process</td></tr>
+ *     higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * <tr><td>its entry is at or below the recorded entry</td><td>nothing: a replay</td></tr>
- * <tr><td>ENROL of a key that has a record</td><td>{@link Fault#WATERMARK_REGRESSION}: the ledger lost the key</td></tr>
- * <tr><td>RESERVE at or below the recorded h/r/s</td><td>{@link Fault#WATERMARK_REGRESSION} ends the process</td></tr>
+ * <tr><td>ENROL of a key that has a record</td><td>{@link MessageCode#WATERMARK_REGRESSION}: the ledger lost the key</td></tr>
+ * <tr><td>RESERVE at or below the recorded h/r/s</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * <tr><td>ENROL of a new key, RESERVE above, SET anywhere</td><td>written</td></tr>
  * </table>
  *
  * <table>
  * <caption>Effect of a mark restored from a snapshot</caption>
  * <tr><td>the last entry of the snapshot cannot belong to the same log as the recorded entry, as above</td><td>{@link
- *     Fault#WATERMARK_REGRESSION} ends the process</td></tr>
+ *     MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * <tr><td>the snapshot ends at or below the recorded entry</td><td>nothing: the log contains the rest</td></tr>
  * <tr><td>above the recorded h/r/s, or the key is new</td><td>written</td></tr>
  * <tr><td>equal or below, and lowered by a command after the recorded entry</td><td>written: this member has not applied the lowering; if
  *     it forgot reservations, the same h/r/s may have other sign bytes now</td></tr>
- * <tr><td>equal, with other sign bytes</td><td>{@link Fault#WATERMARK_REGRESSION} ends the process</td></tr>
+ * <tr><td>equal, with other sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * <tr><td>equal</td><td>nothing</td></tr>
- * <tr><td>below, otherwise</td><td>{@link Fault#WATERMARK_REGRESSION} ends the process</td></tr>
+ * <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * </table>
  *
  * <p>The applying thread calls {@link #advance} and {@link #restore} in log order, before the answer is released. They
@@ -71,7 +71,7 @@ public final class Watermark implements AutoCloseable {
     /**
      * Reads the file, or creates it if the run record says that none was written yet. Then rewrites it durably.
      *
-     * @throws MemberFaultException {@link Fault#WATERMARK_MISSING}, {@link Fault#WATERMARK_DAMAGED}
+     * @throws MemberFaultException {@link MessageCode#WATERMARK_MISSING}, {@link MessageCode#WATERMARK_DAMAGED}
      */
     static Watermark open(DataDirectory directory, Identity owner, RunRecord run, FailStop failStop)
             throws MemberFaultException {
@@ -98,7 +98,7 @@ public final class Watermark implements AutoCloseable {
             throw e.refusal("watermark", path);
         } catch (DamagedFileException e) {
             throw new MemberFaultException(
-                    Fault.WATERMARK_DAMAGED,
+                    MessageCode.WATERMARK_DAMAGED,
                     "The watermark " + path + " is damaged: " + e.getMessage() + ". " + Remedy.REPLACE,
                     e);
         } catch (IOException e) {
@@ -112,7 +112,7 @@ public final class Watermark implements AutoCloseable {
 
     private static MemberFaultException missing(String found, Path path, RunRecord run) {
         return new MemberFaultException(
-                Fault.WATERMARK_MISSING,
+                MessageCode.WATERMARK_MISSING,
                 "The watermark " + path + " " + found + ", but run.json says that this member has applied up to "
                         + run.lastApplied().map(LogPosition::toString).orElse("nothing") + " and recorded "
                         + run.marks() + " keys. " + Remedy.REPLACE);
@@ -209,7 +209,7 @@ public final class Watermark implements AutoCloseable {
      * @param marks the mark of every enrolled key in the ledger
      * @param appliedIndex the index of the last entry applied to that ledger
      * @return false while some records belong to entries that are not applied yet
-     * @throws MemberFaultException {@link Fault#WATERMARK_AHEAD}
+     * @throws MemberFaultException {@link MessageCode#WATERMARK_AHEAD}
      */
     public synchronized boolean verifyCovers(Map<KeyId, HeightRoundStep> marks, long appliedIndex)
             throws MemberFaultException {
@@ -222,7 +222,7 @@ public final class Watermark implements AutoCloseable {
                 all = false;
             } else if (at == null || at.compareTo(record.at()) < 0) {
                 throw new MemberFaultException(
-                        Fault.WATERMARK_AHEAD,
+                        MessageCode.WATERMARK_AHEAD,
                         "The watermark " + file.path() + " has " + record.at() + " from log entry " + record.entry()
                                 + ", but the ledger, replayed up to " + appliedIndex + ", has "
                                 + (at == null ? "no such key" : at) + ": the Raft data is not what this member wrote. "
@@ -279,7 +279,7 @@ public final class Watermark implements AutoCloseable {
         String sentence = found + ", which contradicts " + record.at() + " from log entry " + record.entry()
                 + " in the watermark " + file.path() + ". The cluster's log is older than what this member has already"
                 + " applied: stop the other members too and find out which of them was restored. " + Remedy.REPLACE;
-        failStop.halt(Fault.WATERMARK_REGRESSION, sentence, null);
+        failStop.halt(MessageCode.WATERMARK_REGRESSION, sentence, null);
         return new IllegalStateException(sentence);
     }
 

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -78,17 +78,17 @@ public final class DivisionWatch implements Runnable {
             halted = true;
             closed.accept("Ratis closed the group: it is " + group);
         } else if (group == LifeCycle.State.RUNNING && !division.getRaftLog().isOpened()) {
-            halt(Fault.RAFT_CLOSED, "Ratis closed the log");
+            halt(MessageCode.RAFT_CLOSED, "Ratis closed the log");
         } else if (electionIsMissing()) {
-            halt(Fault.RAFT_WORKER_DEAD, "This member is a candidate, but no election is running");
+            halt(MessageCode.RAFT_WORKER_DEAD, "This member is a candidate, but no election is running");
         } else if (listensAsFollower()) {
             halt(
-                    Fault.RAFT_START_FAILED,
+                    MessageCode.RAFT_START_FAILED,
                     "The log made this member a listener only after Raft had started; a restart applies that");
         } else {
             Duration limit = othersAreAhead.getAsBoolean() ? LEADER_HANGS : WRITER_HANGS;
             if (writerHangs(limit)) {
-                halt(Fault.RAFT_WORKER_DEAD, "No fsync of the Raft log has completed for " + limit.toSeconds() + " s");
+                halt(MessageCode.RAFT_WORKER_DEAD, "No fsync of the Raft log has completed for " + limit.toSeconds() + " s");
             }
         }
     }
@@ -131,7 +131,7 @@ public final class DivisionWatch implements Runnable {
         return now - forcedSince > limit.toNanos();
     }
 
-    private void halt(Fault fault, String detail) {
+    private void halt(MessageCode fault, String detail) {
         halted = true;
         failStop.halt(fault, detail, null);
     }

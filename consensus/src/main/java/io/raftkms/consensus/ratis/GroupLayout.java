@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -35,35 +35,35 @@ public final class GroupLayout {
         this.self = self;
     }
 
-    /** @throws MemberFaultException {@link Fault#GROUP_INVALID} or {@link Fault#EVEN_CLUSTER} */
+    /** @throws MemberFaultException {@link MessageCode#GROUP_INVALID} or {@link MessageCode#EVEN_CLUSTER} */
     public static GroupLayout of(MemberSettings settings) throws MemberFaultException {
         Set<MemberId> ids = new HashSet<>();
         for (MemberSettings.Member member : settings.members()) {
             if (!ids.add(member.id())) {
                 throw new MemberFaultException(
-                        Fault.GROUP_INVALID, "Member " + member.id() + " is configured twice in raftkms.toml.");
+                        MessageCode.GROUP_INVALID, "Member " + member.id() + " is configured twice in raftkms.toml.");
             }
         }
         MemberSettings.Member self = settings.members().stream()
                 .filter(member -> member.id().equals(settings.self()))
                 .findFirst()
                 .orElseThrow(() -> new MemberFaultException(
-                        Fault.GROUP_INVALID,
+                        MessageCode.GROUP_INVALID,
                         "This member " + settings.self() + " is not among the configured members " + ids + "."));
         long voters =
                 settings.members().stream().filter(member -> !member.listener()).count();
         if (voters == 0) {
             throw new MemberFaultException(
-                    Fault.GROUP_INVALID, "All configured members are listeners: nobody could vote or lead.");
+                    MessageCode.GROUP_INVALID, "All configured members are listeners: nobody could vote or lead.");
         }
         if (settings.members().stream()
                 .allMatch(member -> member.listener() || member.id().isWitness())) {
             throw new MemberFaultException(
-                    Fault.GROUP_INVALID, "All configured voters are witnesses: nobody could sign.");
+                    MessageCode.GROUP_INVALID, "All configured voters are witnesses: nobody could sign.");
         }
         if (voters % 2 == 0 && !settings.allowEven()) {
             throw new MemberFaultException(
-                    Fault.EVEN_CLUSTER,
+                    MessageCode.EVEN_CLUSTER,
                     "A cluster of " + voters + " members tolerates no more failures than one of " + (voters - 1)
                             + " and loses its majority more easily. Configure an odd number, or set allow_even ="
                             + " true.");

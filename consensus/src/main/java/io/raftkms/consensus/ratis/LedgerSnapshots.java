@@ -1,8 +1,8 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.ledger.SnapshotCodec;
@@ -134,7 +134,7 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
 
         private static MemberFaultException damaged(Path file, String what, Exception cause) {
             return new MemberFaultException(
-                    Fault.RAFT_SNAPSHOT_DAMAGED, "The snapshot " + file + " " + what + ". Replace this member.", cause);
+                    MessageCode.SNAPSHOT_DAMAGED, "The snapshot " + file + " " + what + ". Replace this member.", cause);
         }
     }
 

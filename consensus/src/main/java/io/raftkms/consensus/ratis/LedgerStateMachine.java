@@ -1,10 +1,10 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
@@ -53,16 +53,16 @@ import org.slf4j.LoggerFactory;
  * <table>
  * <caption>What ends the process here</caption>
  * <tr><th>event<th>fault
- * <tr><td>entry of an unknown version or kind<td>{@link Fault#ENTRY_UNKNOWN}
+ * <tr><td>entry of an unknown version or kind<td>{@link MessageCode#ENTRY_UNKNOWN}
  * <tr><td>entry contradicts watermark or run record<td>the fault that they report
  * <tr><td>the log is truncated below an entry that was applied, in this run or
- *     before<td>{@link Fault#WATERMARK_REGRESSION}
- * <tr><td>an installed snapshot ends before the last applied entry<td>{@link Fault#WATERMARK_REGRESSION}
- * <tr><td>anything else thrown while applying<td>{@link Fault#APPLY_FAILED}
- * <tr><td>snapshot unreadable<td>{@link Fault#RAFT_SNAPSHOT_DAMAGED}
- * <tr><td>a snapshot or the log could not be written<td>{@link Fault#DISK_WRITE_FAILED} or {@link Fault#FILE_LIMIT}
- * <tr><td>the membership file could not be written<td>{@link Fault#DISK_WRITE_FAILED} or {@link Fault#FILE_LIMIT}
- * <tr><td>Ratis shuts itself down<td>{@link Fault#RAFT_CLOSED}, or {@link Fault#MEMBER_REMOVED}
+ *     before<td>{@link MessageCode#WATERMARK_REGRESSION}
+ * <tr><td>an installed snapshot ends before the last applied entry<td>{@link MessageCode#WATERMARK_REGRESSION}
+ * <tr><td>anything else thrown while applying<td>{@link MessageCode#APPLY_FAILED}
+ * <tr><td>snapshot unreadable<td>{@link MessageCode#SNAPSHOT_DAMAGED}
+ * <tr><td>a snapshot or the log could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or {@link MessageCode#FILE_LIMIT}
+ * <tr><td>the membership file could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or {@link MessageCode#FILE_LIMIT}
+ * <tr><td>Ratis shuts itself down<td>{@link MessageCode#RAFT_CLOSED}, or {@link MessageCode#MEMBER_REMOVED}
  * </table>
  */
 public final class LedgerStateMachine extends BaseStateMachine {
@@ -186,7 +186,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             failStop.halt(e.fault(), e.getMessage(), e);
             throw new IOException(e.getMessage(), e);
         } catch (IOException e) {
-            failStop.halt(Fault.DISK_WRITE_FAILED, "The fsync of the installed snapshot failed", e);
+            failStop.halt(MessageCode.DISK_WRITE_FAILED, "The fsync of the installed snapshot failed", e);
             throw e;
         }
     }
@@ -195,7 +195,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         TermIndex applied = getLastAppliedTermIndex();
         if (snapshot.getIndex() < applied.getIndex()) {
             throw new MemberFaultException(
-                    Fault.WATERMARK_REGRESSION,
+                    MessageCode.WATERMARK_REGRESSION,
                     "The leader's snapshot ends at " + snapshot + ", while this member has applied " + applied + ". "
                             + KnownLog.OTHERS_RESTORED);
         }
@@ -214,7 +214,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         if (index <= applied) {
             String detail = "The leader's log differs from entry " + index + " on, while this member has applied up to"
                     + " entry " + applied + ". " + KnownLog.OTHERS_RESTORED;
-            failStop.halt(Fault.WATERMARK_REGRESSION, detail, null);
+            failStop.halt(MessageCode.WATERMARK_REGRESSION, detail, null);
             throw new IllegalStateException(detail);
         }
         return CompletableFuture.completedFuture(null);
@@ -258,11 +258,11 @@ public final class LedgerStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(
                     new AppliedMessage(transition.answer(), term, index, committedNanos));
         } catch (UnknownEntryException e) {
-            throw halted(Fault.ENTRY_UNKNOWN, index, e);
+            throw halted(MessageCode.ENTRY_UNKNOWN, index, e);
         } catch (MemberFaultException e) {
             throw halted(e.fault(), index, e);
         } catch (RuntimeException e) {
-            throw halted(Fault.APPLY_FAILED, index, e);
+            throw halted(MessageCode.APPLY_FAILED, index, e);
         }
     }
 
@@ -287,7 +287,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     /** Ends the process and returns the exception to throw; an exception while applying also makes Ratis shut down. */
-    private IllegalStateException halted(Fault fault, long index, Exception cause) {
+    private IllegalStateException halted(MessageCode fault, long index, Exception cause) {
         String detail = "Log entry " + index + " cannot be applied: " + cause.getMessage();
         failStop.halt(fault, detail, cause);
         return new IllegalStateException(detail, cause);

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberId;
 import java.util.Arrays;
 import java.util.List;
@@ -84,6 +84,6 @@ public final class MemberThreads extends ThreadGroup {
 
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
-        failStop.halt(Fault.RAFT_WORKER_DEAD, "Thread " + thread.getName() + " died", failure);
+        failStop.halt(MessageCode.RAFT_WORKER_DEAD, "Thread " + thread.getName() + " died", failure);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -28,7 +28,7 @@ public record PortBinding(String purpose, String host, int port) {
      * @param alone whether the cluster has only one member
      * @return the port to open: this one, or port 0, which stands for any free one, if this one is in use and not
      *     needed
-     * @throws MemberFaultException {@link Fault#PORT_IN_USE} or {@link Fault#ADDRESS_UNUSABLE}
+     * @throws MemberFaultException {@link MessageCode#PORT_IN_USE} or {@link MessageCode#ADDRESS_UNUSABLE}
      */
     public PortBinding requireFree(boolean alone) throws MemberFaultException {
         InetSocketAddress address = new InetSocketAddress(host, port);
@@ -59,12 +59,12 @@ public record PortBinding(String purpose, String host, int port) {
             return inUse(cause);
         }
         return new MemberFaultException(
-                Fault.RAFT_START_FAILED, "The " + purpose + " port " + port + " on " + host + " did not open.", cause);
+                MessageCode.RAFT_START_FAILED, "The " + purpose + " port " + port + " on " + host + " did not open.", cause);
     }
 
     private MemberFaultException inUse(Throwable cause) {
         return new MemberFaultException(
-                Fault.PORT_IN_USE,
+                MessageCode.PORT_IN_USE,
                 "The " + purpose + " port " + port + " on " + host + " is taken by another process. Stop that process,"
                         + " or give this member another " + purpose.toLowerCase(Locale.ROOT) + "_port in its"
                         + " [[cluster.member]], on every member.",
@@ -73,7 +73,7 @@ public record PortBinding(String purpose, String host, int port) {
 
     private MemberFaultException unusable(String why, Throwable cause) {
         return new MemberFaultException(
-                Fault.ADDRESS_UNUSABLE,
+                MessageCode.ADDRESS_UNUSABLE,
                 "The " + purpose + " port " + port + " cannot be bound on " + host + ": " + why
                         + ". Write an address of this host as bind under [cluster] in raftkms.toml.",
                 cause);

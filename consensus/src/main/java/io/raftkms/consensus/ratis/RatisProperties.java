@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.DataDirectory;
 import java.lang.reflect.Field;
@@ -176,7 +176,7 @@ public final class RatisProperties {
         private SettingAssertions() {}
 
         /**
-         * @throws MemberFaultException {@link Fault#RATIS_SETTING_UNSAFE}, if a setting is wrong; the message names
+         * @throws MemberFaultException {@link MessageCode#SETTING_UNSAFE}, if a setting is wrong; the message names
          *     every one of them
          */
         public static void check(RaftProperties properties, Iterable<RaftPeer> peers) throws MemberFaultException {
@@ -199,7 +199,7 @@ public final class RatisProperties {
             }
             if (!wrong.isEmpty()) {
                 throw new MemberFaultException(
-                        Fault.RATIS_SETTING_UNSAFE, "Raft would start unsafely: " + String.join("; ", wrong) + ".");
+                        MessageCode.SETTING_UNSAFE, "Raft would start unsafely: " + String.join("; ", wrong) + ".");
             }
         }
 

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.MarkMove;
 import io.raftkms.consensus.ledger.Snapshot;

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import java.io.IOException;
 import java.security.GeneralSecurityException;

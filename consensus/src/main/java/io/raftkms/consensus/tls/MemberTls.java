@@ -1,7 +1,7 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.names.HostNames.HostConnection;
@@ -58,7 +58,7 @@ public final class MemberTls implements MemberCertificates {
     private final MemberSettings settings;
     private final String host;
     private final Clock clock;
-    private final BiConsumer<Fault, String> refused;
+    private final BiConsumer<MessageCode, String> refused;
     private final ReplaceableKey keys;
     private final ClusterTrust members;
     private volatile TlsMaterial material;
@@ -68,7 +68,7 @@ public final class MemberTls implements MemberCertificates {
             MemberSettings settings,
             String host,
             Clock clock,
-            BiConsumer<Fault, String> refused,
+            BiConsumer<MessageCode, String> refused,
             TlsMaterial material) {
         this.settings = settings;
         this.host = host;
@@ -87,7 +87,7 @@ public final class MemberTls implements MemberCertificates {
      * @param refused is notified of rejected certificates of other members
      * @throws MemberFaultException with one of the {@code TLS_} faults
      */
-    public static MemberTls load(MemberSettings settings, String host, Clock clock, BiConsumer<Fault, String> refused)
+    public static MemberTls load(MemberSettings settings, String host, Clock clock, BiConsumer<MessageCode, String> refused)
             throws MemberFaultException {
         return new MemberTls(
                 settings, host, clock, refused, TlsMaterial.read(settings, settings.tls(), host, clock.instant()));
@@ -248,7 +248,7 @@ public final class MemberTls implements MemberCertificates {
         private final String clusterId;
         private final Clock clock;
         private final Predicate<X509Certificate> accepted;
-        private final BiConsumer<Fault, String> refused;
+        private final BiConsumer<MessageCode, String> refused;
         /** The revoked certificates whose calls have been reported. */
         private final Set<BigInteger> reported = ConcurrentHashMap.newKeySet();
 
@@ -268,7 +268,7 @@ public final class MemberTls implements MemberCertificates {
                 String clusterId,
                 Clock clock,
                 Predicate<X509Certificate> accepted,
-                BiConsumer<Fault, String> refused) {
+                BiConsumer<MessageCode, String> refused) {
             this.material = material;
             this.clusterId = clusterId;
             this.clock = clock;
@@ -365,23 +365,23 @@ public final class MemberTls implements MemberCertificates {
                 return false;
             }
             String reason = String.valueOf(why.getMessage());
-            return faultOf(why) == Fault.IDENTITY_MISMATCH
+            return faultOf(why) == MessageCode.IDENTITY_MISMATCH
                     && (reason.contains("subject alternative") || reason.contains("No name matching"));
         }
 
-        private static Fault faultOf(CertificateException failure) {
+        private static MessageCode faultOf(CertificateException failure) {
             for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
                 if (cause instanceof CertificateRevoked) {
-                    return Fault.TLS_CERTIFICATE_REVOKED;
+                    return MessageCode.TLS_REVOKED;
                 }
                 if (cause instanceof CertificateExpiredException) {
-                    return Fault.TLS_CERTIFICATE_EXPIRED;
+                    return MessageCode.TLS_EXPIRED;
                 }
                 if (cause instanceof CertificateNotYetValidException) {
-                    return Fault.TLS_CERTIFICATE_NOT_YET_VALID;
+                    return MessageCode.TLS_NOT_YET_VALID;
                 }
             }
-            return Fault.IDENTITY_MISMATCH;
+            return MessageCode.IDENTITY_MISMATCH;
         }
 
         private static final class CertificateRevoked extends CertificateException {

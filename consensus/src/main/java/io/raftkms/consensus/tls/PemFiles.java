@@ -1,7 +1,7 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -121,13 +121,13 @@ public final class PemFiles {
                 why = "cannot be read: permission denied";
             }
             throw new MemberFaultException(
-                    Fault.TLS_MATERIAL_MISSING,
+                    MessageCode.TLS_MISSING,
                     file + " " + why + ". Copy it from the home that cluster init created for this member.",
                     e);
         }
     }
 
     private static MemberFaultException invalid(Path file, String what, Exception cause) {
-        return new MemberFaultException(Fault.TLS_MATERIAL_INVALID, file + " " + what + ".", cause);
+        return new MemberFaultException(MessageCode.TLS_INVALID, file + " " + what + ".", cause);
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.tls.MemberTls.ClusterTrust;
 import io.raftkms.consensus.tls.MemberTls.ReplaceableKey;
@@ -30,7 +30,7 @@ public final class RelayTls {
      * @param refused is notified of rejected certificates of members
      * @throws MemberFaultException with one of the {@code TLS_} faults
      */
-    public static RelayTls load(MemberSettings.Tls files, Clock clock, BiConsumer<Fault, String> refused)
+    public static RelayTls load(MemberSettings.Tls files, Clock clock, BiConsumer<MessageCode, String> refused)
             throws MemberFaultException {
         TlsMaterial material = TlsMaterial.read(files, clock.instant(), TlsMaterial.CertificateChecks::requireRelay);
         X509Certificate own = material.chain().get(0);
@@ -41,7 +41,7 @@ public final class RelayTls {
             return new RelayTls(
                     RelayIdentity.of(own).orElseThrow(), MemberTls.forChannel(new ReplaceableKey(material), members));
         } catch (SSLException e) {
-            throw new MemberFaultException(Fault.TLS_MATERIAL_INVALID, "This Java cannot use the TLS material.", e);
+            throw new MemberFaultException(MessageCode.TLS_INVALID, "This Java cannot use the TLS material.", e);
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import java.io.IOException;
@@ -79,7 +79,7 @@ record TlsMaterial(
             return new TlsMaterial(authorities, chain, key, trustManager(authorities), revoked);
         } catch (GeneralSecurityException | IOException e) {
             throw new MemberFaultException(
-                    Fault.TLS_MATERIAL_INVALID, "This Java cannot use " + files.certificate() + ".", e);
+                    MessageCode.TLS_INVALID, "This Java cannot use " + files.certificate() + ".", e);
         }
     }
 
@@ -151,11 +151,11 @@ record TlsMaterial(
             Instant until = certificate.getNotAfter().toInstant();
             if (now.isAfter(until)) {
                 throw fault(
-                        Fault.TLS_CERTIFICATE_EXPIRED, "expired at " + until + "; issue a new one with the CA's key");
+                        MessageCode.TLS_EXPIRED, "expired at " + until + "; issue a new one with the CA's key");
             }
             if (now.isBefore(from)) {
                 throw fault(
-                        Fault.TLS_CERTIFICATE_NOT_YET_VALID,
+                        MessageCode.TLS_NOT_YET_VALID,
                         "is valid from " + from + ", but this host's clock says " + now);
             }
         }
@@ -172,7 +172,7 @@ record TlsMaterial(
                         .validate(CertificateFactory.getInstance("X.509").generateCertPath(chain), parameters);
             } catch (GeneralSecurityException e) {
                 throw new MemberFaultException(
-                        Fault.TLS_MATERIAL_INVALID,
+                        MessageCode.TLS_INVALID,
                         file + " was not issued by the CA of this cluster: " + e.getMessage() + ".",
                         e);
             }
@@ -201,19 +201,19 @@ record TlsMaterial(
             CertificateSubject subject = CertificateSubject.of(certificate);
             if (!subject.commonName().equals(Optional.of(self.toString()))) {
                 throw fault(
-                        Fault.TLS_IDENTITY_MISMATCH,
+                        MessageCode.TLS_MISMATCH,
                         "names " + subject.commonName().orElse("nobody") + " in its common name, but this member is "
                                 + self);
             }
             if (!subject.isOfCluster(clusterId)) {
                 throw fault(
-                        Fault.TLS_IDENTITY_MISMATCH,
+                        MessageCode.TLS_MISMATCH,
                         "belongs to " + subject.organizations() + ", but this member to cluster " + clusterId
                                 + ": put data/, tls/ and raftkms.toml of one cluster together");
             }
             if (!namesHost(host)) {
                 throw fault(
-                        Fault.TLS_IDENTITY_MISMATCH,
+                        MessageCode.TLS_MISMATCH,
                         "does not name the advertised host " + host
                                 + " among its subject alternative names. If the member"
                                 + " has moved there, renew its certificate, starting with `raftkms cluster cert request`,"
@@ -226,7 +226,7 @@ record TlsMaterial(
             if (RelayIdentity.of(certificate).isEmpty()
                     || subject.organizations().size() != 1) {
                 throw fault(
-                        Fault.TLS_IDENTITY_MISMATCH,
+                        MessageCode.TLS_MISMATCH,
                         "is that of " + subject.commonName().orElse("nobody")
                                 + ", not of a relay: `raftkms cluster relay add` makes one");
             }
@@ -235,7 +235,7 @@ record TlsMaterial(
         void requireNotRevoked(RevokedCertificates revoked) throws MemberFaultException {
             if (revoked.contains(certificate.getSerialNumber())) {
                 throw fault(
-                        Fault.TLS_CERTIFICATE_REVOKED,
+                        MessageCode.TLS_REVOKED,
                         "is revoked: its serial number "
                                 + certificate.getSerialNumber().toString(16) + " is in " + RevokedCertificates.FILE);
             }
@@ -259,7 +259,7 @@ record TlsMaterial(
                 }
                 return false;
             } catch (CertificateParsingException e) {
-                throw new MemberFaultException(Fault.TLS_MATERIAL_INVALID, file + " has unreadable names.", e);
+                throw new MemberFaultException(MessageCode.TLS_INVALID, file + " has unreadable names.", e);
             }
         }
 
@@ -286,10 +286,10 @@ record TlsMaterial(
 
         private MemberFaultException mismatch(Path keyFile, Exception cause) {
             return new MemberFaultException(
-                    Fault.TLS_MATERIAL_INVALID, keyFile + " is not the key of the certificate in " + file + ".", cause);
+                    MessageCode.TLS_INVALID, keyFile + " is not the key of the certificate in " + file + ".", cause);
         }
 
-        private MemberFaultException fault(Fault fault, String what) {
+        private MemberFaultException fault(MessageCode fault, String what) {
             return new MemberFaultException(fault, "The certificate in " + file + " " + what + ".");
         }
     }
@@ -359,7 +359,7 @@ record TlsMaterial(
         }
 
         private static MemberFaultException invalid(Path file, String what, Exception cause) {
-            return new MemberFaultException(Fault.TLS_MATERIAL_INVALID, file + " " + what + ".", cause);
+            return new MemberFaultException(MessageCode.TLS_INVALID, file + " " + what + ".", cause);
         }
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.Fault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +36,7 @@ final class EchoHandler implements PeerHandler {
     }
 
     @Override
-    public void refused(Fault fault, String detail) {
+    public void refused(MessageCode fault, String detail) {
         refusals.add(fault + " " + detail);
     }
 }

@@ -1,10 +1,10 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -89,7 +89,7 @@ class HelloTest {
 
         cluster.start(lost);
 
-        awaitFault(lost, Fault.HELLO_BEGUN_ANEW);
+        awaitFault(lost, MessageCode.HELLO_BEGUN_ANEW);
     }
 
     @Test
@@ -110,7 +110,7 @@ class HelloTest {
 
         cluster.start(joiner.id());
 
-        awaitFault(joiner.id(), Fault.HELLO_BEGUN_ANEW);
+        awaitFault(joiner.id(), MessageCode.HELLO_BEGUN_ANEW);
         cluster.reserve(Ask.prevote(1, 0, 'A'));
     }
 
@@ -132,7 +132,7 @@ class HelloTest {
 
         TestCluster.patiently()
                 .until(() -> cluster.faults.get(restored).faults().stream()
-                        .anyMatch(fault -> fault == Fault.HELLO_START_SUPERSEDED || fault == Fault.HELLO_STATE_OLD));
+                        .anyMatch(fault -> fault == MessageCode.HELLO_START_SUPERSEDED || fault == MessageCode.HELLO_STATE_OLD));
         assertThat(cluster.member(restored).caughtUp()).isFalse();
     }
 
@@ -186,7 +186,7 @@ class HelloTest {
         strays.add(clone(copied, stopped));
 
         TestCluster.patiently().until(() -> !stopped.faults().isEmpty());
-        assertThat(stopped.faults().get(0)).isIn(Fault.HELLO_START_SUPERSEDED, Fault.HELLO_STATE_OLD);
+        assertThat(stopped.faults().get(0)).isIn(MessageCode.HELLO_START_SUPERSEDED, MessageCode.HELLO_STATE_OLD);
         assertThat(cluster.reserve(Ask.prevote(2, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
         cluster.assertNoFaults();
     }
@@ -204,7 +204,7 @@ class HelloTest {
 
         strays.add(clone(copied, stopped));
 
-        TestCluster.patiently().until(() -> stopped.faults().contains(Fault.HELLO_RUNS_TWICE));
+        TestCluster.patiently().until(() -> stopped.faults().contains(MessageCode.HELLO_RUNS_TWICE));
         assertThat(stopped.details()).last().asString().contains("an earlier start of this member is still running");
         assertThat(cluster.reserve(Ask.prevote(2, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
         cluster.assertNoFaults();
@@ -282,7 +282,7 @@ class HelloTest {
         });
     }
 
-    private void awaitFault(MemberId id, Fault fault) {
+    private void awaitFault(MemberId id, MessageCode fault) {
         TestCluster.patiently().until(() -> cluster.faults.get(id).faults().contains(fault));
     }
 }

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ratis.GroupLayout;
@@ -179,7 +179,7 @@ class InjectedFaultsTest {
 
         assertThat(leader.transferLeadership(Optional.of(next), LONG)).succeedsWithin(LONG);
 
-        TestCluster.patiently().until(() -> cluster.faults.get(broken).faults().contains(Fault.DISK_WRITE_FAILED));
+        TestCluster.patiently().until(() -> cluster.faults.get(broken).faults().contains(MessageCode.DISK_WRITE_FAILED));
     }
 
     @Test
@@ -194,7 +194,7 @@ class InjectedFaultsTest {
 
         TestCluster.patiently()
                 .until(() -> followers.stream()
-                        .anyMatch(id -> cluster.faults.get(id).faults().contains(Fault.RAFT_WORKER_DEAD)));
+                        .anyMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.RAFT_WORKER_DEAD)));
         assertThat(followers.stream().flatMap(id -> cluster.faults.get(id).details().stream()))
                 .anyMatch(detail ->
                         detail.matches("This member is a candidate, but no election is running|Thread .+" + " died"));

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -134,10 +134,10 @@ class MembershipTest extends OwnCluster {
 
         cluster.start(listener);
 
-        List<Fault> ended = cluster.faults.get(listener).faults();
+        List<MessageCode> ended = cluster.faults.get(listener).faults();
         TestCluster.patiently().until(() -> listens(listener) || !ended.isEmpty());
         if (!ended.isEmpty()) {
-            assertThat(ended).containsExactly(Fault.RAFT_START_FAILED);
+            assertThat(ended).containsExactly(MessageCode.RAFT_START_FAILED);
             cluster.closeEnded(listener);
             cluster.start(listener);
         }
@@ -368,7 +368,7 @@ class MembershipTest extends OwnCluster {
     /** Waits until a removed member has ended itself with the right message. */
     private void awaitRemoved(MemberId gone) {
         TestCluster.patiently().until(() -> !cluster.faults.get(gone).faults().isEmpty());
-        assertThat(cluster.faults.get(gone).faults().get(0)).isEqualTo(Fault.MEMBER_REMOVED);
+        assertThat(cluster.faults.get(gone).faults().get(0)).isEqualTo(MessageCode.MEMBER_REMOVED);
         assertThat(cluster.faults.get(gone).details().get(0)).startsWith("The cluster has removed ");
         cluster.closeEnded(gone);
     }

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
@@ -45,10 +45,10 @@ class OneMemberTest {
 
         assertThat(submission).isInstanceOf(Submission.NoOutcome.class);
         RecordedFailStop recorded = cluster.faults.get(member.self());
-        assertThat(recorded.faults()).first().isEqualTo(Fault.ENTRY_UNKNOWN);
+        assertThat(recorded.faults()).first().isEqualTo(MessageCode.ENTRY_UNKNOWN);
         assertThat(recorded.details().get(0)).startsWith("Log entry ").contains(" cannot be applied: ");
         // Ratis then shuts itself down, which is reported as a separate fault.
-        TestCluster.patiently().until(() -> recorded.faults().contains(Fault.RAFT_CLOSED));
+        TestCluster.patiently().until(() -> recorded.faults().contains(MessageCode.RAFT_CLOSED));
         assertThat(member.ledger().hash()).isEqualTo(before);
     }
 
@@ -61,7 +61,7 @@ class OneMemberTest {
 
         RecordedFailStop recorded = cluster.faults.get(member.self());
         TestCluster.patiently().until(() -> !recorded.faults().isEmpty());
-        assertThat(recorded.faults()).first().isEqualTo(Fault.RAFT_CLOSED);
+        assertThat(recorded.faults()).first().isEqualTo(MessageCode.RAFT_CLOSED);
         assertThat(recorded.details().get(0)).startsWith("Ratis closed the group: it is ");
     }
 

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember.Submission;
@@ -56,7 +56,7 @@ class RestoredMembersTest {
 
         TestCluster.patiently()
                 .until(() -> restored.stream()
-                        .allMatch(id -> cluster.faults.get(id).faults().contains(Fault.HELLO_STATE_OLD)));
+                        .allMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.HELLO_STATE_OLD)));
         assertThat(cluster.faults.get(healthy).faults()).isEmpty();
         assertThat(member.waitingFor().orElseThrow()).contains("it must not run itself");
         assertThat(member.leadership().role()).isEqualTo(Leadership.Role.STARTING);
@@ -74,7 +74,7 @@ class RestoredMembersTest {
 
         RatisClusterMember member = cluster.start(healthy);
 
-        TestCluster.patiently().until(() -> cluster.faults.get(healthy).faults().contains(Fault.WATERMARK_REGRESSION));
+        TestCluster.patiently().until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
         assertThat(cluster.faults.get(healthy).details())
                 .anyMatch(detail -> detail.startsWith("The leader's log differs from entry "));
         assertThat(member.caughtUp()).isFalse();

@@ -1,10 +1,10 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
@@ -50,7 +50,7 @@ class StartFaultsTest extends OwnCluster {
     void raftPortInUse() throws IOException {
         int port = cluster.configured(self).raftPort();
         try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertFault(Fault.PORT_IN_USE, with(three()))
+            assertFault(MessageCode.PORT_IN_USE, with(three()))
                     .hasMessageContaining("Raft port " + other.getLocalPort())
                     .hasMessageContaining("another raft_port in its [[cluster.member]]");
         }
@@ -72,7 +72,7 @@ class StartFaultsTest extends OwnCluster {
         Files.deleteIfExists(lock);
         Files.createDirectory(lock);
 
-        assertFault(Fault.RAFT_START_FAILED, cluster.settings(self)).hasMessageStartingWith("Raft did not start: ");
+        assertFault(MessageCode.RAFT_START_FAILED, cluster.settings(self)).hasMessageStartingWith("Raft did not start: ");
 
         Files.delete(lock);
         assertStartsOnceItIsMended();
@@ -82,7 +82,7 @@ class StartFaultsTest extends OwnCluster {
     void peerPortInUse() throws IOException {
         int port = cluster.configured(self).peerPort();
         try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertFault(Fault.PORT_IN_USE, with(three()))
+            assertFault(MessageCode.PORT_IN_USE, with(three()))
                     .hasMessageContaining("The peer port " + other.getLocalPort())
                     .hasMessageContaining(" is taken by another process. ");
         }
@@ -140,7 +140,7 @@ class StartFaultsTest extends OwnCluster {
     @Test
     void addressOfAnotherHostAndUnknownName() {
         for (String bind : List.of("192.0.2.1", "no-such-host.invalid")) {
-            assertFault(Fault.ADDRESS_UNUSABLE, boundTo(bind)).hasMessageContaining(" cannot be bound on " + bind);
+            assertFault(MessageCode.ADDRESS_UNUSABLE, boundTo(bind)).hasMessageContaining(" cannot be bound on " + bind);
         }
         assertStartsOnceItIsMended();
     }
@@ -150,7 +150,7 @@ class StartFaultsTest extends OwnCluster {
         List<MemberSettings.Member> two = new ArrayList<>(cluster.settings(self).members());
         two.add(new MemberSettings.Member(new MemberId("z", "00000000000000aa"), "127.0.0.1", 1, 2));
 
-        assertFault(Fault.EVEN_CLUSTER, with(two)).hasMessageContaining("allow_even = true");
+        assertFault(MessageCode.EVEN_CLUSTER, with(two)).hasMessageContaining("allow_even = true");
     }
 
     @Test
@@ -158,14 +158,14 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Member other =
                 new MemberSettings.Member(new MemberId("z", "00000000000000aa"), "127.0.0.1", 1, 2);
 
-        assertFault(Fault.GROUP_INVALID, with(List.of(other))).hasMessageContaining(self.toString());
+        assertFault(MessageCode.GROUP_INVALID, with(List.of(other))).hasMessageContaining(self.toString());
     }
 
     @Test
     void dataDirectoryOfARunningMember() {
         cluster.start(self);
 
-        assertFault(Fault.DATA_DIRECTORY_LOCKED, cluster.settings(self));
+        assertFault(MessageCode.DATA_DIRECTORY_IN_USE, cluster.settings(self));
 
         assertThat(cluster.leader().leadership().ready()).isTrue();
     }
@@ -175,7 +175,7 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
         Files.delete(files.certificate());
 
-        assertFault(Fault.TLS_MATERIAL_MISSING, files)
+        assertFault(MessageCode.TLS_MISSING, files)
                 .hasMessageContaining(files.certificate().toString());
     }
 
@@ -184,7 +184,7 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
         Files.writeString(files.key(), "not a key", StandardCharsets.US_ASCII);
 
-        assertFault(Fault.TLS_MATERIAL_INVALID, files)
+        assertFault(MessageCode.TLS_INVALID, files)
                 .hasMessageContaining(files.key().toString());
     }
 
@@ -193,7 +193,7 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Tls files = cluster.authority.issue(tls, self, TestCluster.CLUSTER_ID);
         MemberSettings.Tls other = cluster.authority.issue(directory.resolve("other"), self, TestCluster.CLUSTER_ID);
 
-        assertFault(Fault.TLS_MATERIAL_INVALID, new MemberSettings.Tls(files.ca(), files.certificate(), other.key()))
+        assertFault(MessageCode.TLS_INVALID, new MemberSettings.Tls(files.ca(), files.certificate(), other.key()))
                 .hasMessageContaining("not the key of the certificate");
     }
 
@@ -203,7 +203,7 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Tls other =
                 new TestAuthority("test CA").issue(directory.resolve("other"), self, TestCluster.CLUSTER_ID);
 
-        assertFault(Fault.TLS_MATERIAL_INVALID, new MemberSettings.Tls(other.ca(), files.certificate(), files.key()))
+        assertFault(MessageCode.TLS_INVALID, new MemberSettings.Tls(other.ca(), files.certificate(), files.key()))
                 .hasMessageContaining("not issued by the CA");
     }
 
@@ -211,28 +211,28 @@ class StartFaultsTest extends OwnCluster {
     void expiredCertificate() {
         Instant now = Instant.now();
 
-        assertFault(Fault.TLS_CERTIFICATE_EXPIRED, issued(self, now.minus(HOUR.multipliedBy(2)), now.minus(HOUR)));
+        assertFault(MessageCode.TLS_EXPIRED, issued(self, now.minus(HOUR.multipliedBy(2)), now.minus(HOUR)));
     }
 
     @Test
     void certificateOfTheFuture() {
         Instant now = Instant.now();
 
-        assertFault(Fault.TLS_CERTIFICATE_NOT_YET_VALID, issued(self, now.plus(HOUR), now.plus(HOUR.multipliedBy(2))));
+        assertFault(MessageCode.TLS_NOT_YET_VALID, issued(self, now.plus(HOUR), now.plus(HOUR.multipliedBy(2))));
     }
 
     @Test
     void certificateOfAnotherMember() {
         MemberId other = new MemberId("z", "00000000000000aa");
 
-        assertFault(Fault.TLS_IDENTITY_MISMATCH, cluster.authority.issue(tls, other, TestCluster.CLUSTER_ID))
+        assertFault(MessageCode.TLS_MISMATCH, cluster.authority.issue(tls, other, TestCluster.CLUSTER_ID))
                 .hasMessageContaining(other.toString())
                 .hasMessageContaining(self.toString());
     }
 
     @Test
     void certificateOfAnotherCluster() {
-        assertFault(Fault.TLS_IDENTITY_MISMATCH, cluster.authority.issue(tls, self, "other-cluster"))
+        assertFault(MessageCode.TLS_MISMATCH, cluster.authority.issue(tls, self, "other-cluster"))
                 .hasMessageContaining("other-cluster");
     }
 
@@ -242,18 +242,18 @@ class StartFaultsTest extends OwnCluster {
         MemberSettings.Tls files = cluster.authority.issue(
                 tls, self, TestCluster.CLUSTER_ID, "127.0.0.9", now.minus(HOUR), now.plus(HOUR));
 
-        assertFault(Fault.TLS_IDENTITY_MISMATCH, files).hasMessageContaining("127.0.0.1");
+        assertFault(MessageCode.TLS_MISMATCH, files).hasMessageContaining("127.0.0.1");
     }
 
     private MemberSettings.Tls issued(MemberId member, Instant from, Instant until) {
         return cluster.authority.issue(tls, member, TestCluster.CLUSTER_ID, "127.0.0.1", from, until);
     }
 
-    private AbstractThrowableAssert<?, ? extends Throwable> assertFault(Fault fault, MemberSettings.Tls files) {
+    private AbstractThrowableAssert<?, ? extends Throwable> assertFault(MessageCode fault, MemberSettings.Tls files) {
         return assertFault(fault, cluster.settings(self, files));
     }
 
-    private AbstractThrowableAssert<?, ? extends Throwable> assertFault(Fault fault, MemberSettings settings) {
+    private AbstractThrowableAssert<?, ? extends Throwable> assertFault(MessageCode fault, MemberSettings settings) {
         // A refused start is reported only by its exception and does not end the process itself.
         RecordedFailStop recorded = cluster.faults.get(self);
         return assertThatThrownBy(

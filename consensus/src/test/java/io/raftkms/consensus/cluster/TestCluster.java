@@ -1,12 +1,12 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -242,7 +242,7 @@ public final class TestCluster implements AutoCloseable {
         try {
             running.put(id, RatisClusterMember.start(own, handlers.get(id), faults.get(id), options));
         } catch (MemberFaultException e) {
-            throw new IllegalStateException(e.fault() == Fault.PORT_IN_USE ? sockets() : "", e);
+            throw new IllegalStateException(e.fault() == MessageCode.PORT_IN_USE ? sockets() : "", e);
         }
     }
 

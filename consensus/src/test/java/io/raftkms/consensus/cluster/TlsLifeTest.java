@@ -1,10 +1,10 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
@@ -111,7 +111,7 @@ class TlsLifeTest extends OwnCluster {
 
         assertThatThrownBy(renewed.certificates()::prepareReload)
                 .isInstanceOfSatisfying(
-                        MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TLS_MATERIAL_INVALID))
+                        MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(MessageCode.TLS_INVALID))
                 .hasMessageContaining("is not the key of the certificate");
         assertThat(renewed.certificates().own()).isEqualTo(before);
         assertThat(other.certificates().handshakeWith(at(renewed), LIMIT)).isEqualTo(before);
@@ -177,7 +177,7 @@ class TlsLifeTest extends OwnCluster {
         assertThatThrownBy(renewed.certificates()::prepareReload)
                 .isInstanceOfSatisfying(
                         MemberFaultException.class,
-                        e -> assertThat(e.fault()).isEqualTo(Fault.TLS_CERTIFICATE_REVOKED));
+                        e -> assertThat(e.fault()).isEqualTo(MessageCode.TLS_REVOKED));
     }
 
     @Test

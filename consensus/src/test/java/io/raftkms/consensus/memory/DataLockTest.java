@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.memory.DataDirectory.DataLock;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -49,7 +49,7 @@ class DataLockTest {
 
             Members.refuses(
                     directory::lock,
-                    Fault.DATA_DIRECTORY_LOCKED,
+                    MessageCode.DATA_DIRECTORY_IN_USE,
                     directory.root(),
                     "in use by process " + holder.pid(),
                     "stop that process first");
@@ -67,7 +67,7 @@ class DataLockTest {
         DataDirectory directory = Members.initialised(home);
         try (DataLock lock = directory.lock()) {
             assertThat(lock).isNotNull();
-            Members.refuses(directory::lock, Fault.DATA_DIRECTORY_LOCKED, directory.root(), "this process");
+            Members.refuses(directory::lock, MessageCode.DATA_DIRECTORY_IN_USE, directory.root(), "this process");
         }
     }
 
@@ -84,7 +84,7 @@ class DataLockTest {
     void refusesAMissingDirectoryWithoutCreatingIt() {
         DataDirectory directory = new DataDirectory(home.resolve("data"));
 
-        Members.refuses(directory::lock, Fault.DATA_DIRECTORY_UNUSABLE, directory.root(), "not mounted", "Only init");
+        Members.refuses(directory::lock, MessageCode.DATA_DIRECTORY_UNUSABLE, directory.root(), "not mounted", "Only init");
 
         assertThat(directory.root()).doesNotExist();
     }
@@ -94,7 +94,7 @@ class DataLockTest {
         DataDirectory directory = Members.initialised(home);
         Files.createDirectory(directory.lockFile());
 
-        Members.refuses(directory::lock, Fault.DATA_DIRECTORY_UNUSABLE, directory.lockFile(), "local file system");
+        Members.refuses(directory::lock, MessageCode.DATA_DIRECTORY_UNUSABLE, directory.lockFile(), "local file system");
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataSpace.FreeSpace;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -43,7 +43,7 @@ class DataSpaceTest {
         assertThatThrownBy(() -> space().read())
                 .isInstanceOfSatisfying(
                         MemberFaultException.class,
-                        fault -> assertThat(fault.fault()).isEqualTo(Fault.DISK_WRITE_FAILED))
+                        fault -> assertThat(fault.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED))
                 .hasMessageContaining(".probe-3");
     }
 
@@ -52,7 +52,7 @@ class DataSpaceTest {
         assertThatThrownBy(() -> new DataSpace(new DataDirectory(directory.resolve("none"))).read())
                 .isInstanceOfSatisfying(
                         MemberFaultException.class,
-                        fault -> assertThat(fault.fault()).isEqualTo(Fault.DATA_DIRECTORY_GONE))
+                        fault -> assertThat(fault.fault()).isEqualTo(MessageCode.DATA_DIRECTORY_GONE))
                 .hasMessageContaining("does not exist");
     }
 
@@ -60,12 +60,12 @@ class DataSpaceTest {
     void distinguishesLackOfDescriptorsFromAFailedWrite() {
         IOException openFailed = new FileNotFoundException("/data/run.json (Too many open files)");
 
-        assertThat(DiskFault.kind(openFailed)).isEqualTo(Fault.FILE_LIMIT);
+        assertThat(DiskFault.kind(openFailed)).isEqualTo(MessageCode.FILE_LIMIT);
         assertThat(DiskFault.kind(new IllegalStateException("log", new IllegalStateException(openFailed))))
-                .isEqualTo(Fault.FILE_LIMIT);
+                .isEqualTo(MessageCode.FILE_LIMIT);
         assertThat(DiskFault.kind(new FileSystemException("/data", null, "Input/output error")))
-                .isEqualTo(Fault.DISK_WRITE_FAILED);
-        assertThat(DiskFault.kind(new IOException((String) null))).isEqualTo(Fault.DISK_WRITE_FAILED);
+                .isEqualTo(MessageCode.DISK_WRITE_FAILED);
+        assertThat(DiskFault.kind(new IOException((String) null))).isEqualTo(MessageCode.DISK_WRITE_FAILED);
     }
 
     private DataSpace space() {

@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataDirectory.DirectoryWatch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +27,7 @@ class DirectoryWatchTest {
         current = Files.createDirectories(data.raft().resolve("group").resolve("current"));
         Files.writeString(data.identity(), "{}");
         watch = DirectoryWatch.of(data, "group", (fault, detail, cause) -> {
-            assertThat(fault).isEqualTo(Fault.DATA_DIRECTORY_GONE);
+            assertThat(fault).isEqualTo(MessageCode.DATA_DIRECTORY_GONE);
             halts.add(detail);
         });
         watch.run();

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.FreePorts;
@@ -94,7 +94,7 @@ class DurableVoteRpcTest {
         assertThat(VoteFile.read(voteFile("b"))).as("b was not asked").isEqualTo(new VoteFile(0, ""));
         assertThat(VoteFile.read(voteFile("c"))).as("c was not asked").isEqualTo(new VoteFile(0, ""));
         assertThat(failStops.get(0).halts())
-                .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(Fault.DISK_WRITE_FAILED))
+                .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED))
                 .allSatisfy(halt -> assertThat(halt.detail())
                         .contains("raft-meta")
                         .contains("If the disk is full, free" + " space"));
@@ -111,7 +111,7 @@ class DurableVoteRpcTest {
 
         assertThat(VoteFile.read(voteFile("b")).votedFor()).as("b had decided").isEqualTo(id("a"));
         assertThat(failStops.get(1).halts())
-                .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(Fault.DISK_WRITE_FAILED));
+                .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED));
         assertNobodyLeads();
     }
 

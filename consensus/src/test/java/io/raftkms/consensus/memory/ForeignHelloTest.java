@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.HelloAnswers.MissedGroup;
 import io.raftkms.consensus.memory.HelloExchange.HelloOutcome;
@@ -72,7 +72,7 @@ class ForeignHelloTest {
         }
 
         assertThat(ends)
-                .containsExactly(Fault.HELLO_NOT_A_MEMBER + " Member b refused this member: it belongs to another"
+                .containsExactly(MessageCode.HELLO_NOT_A_MEMBER + " Member b refused this member: it belongs to another"
                         + " cluster (this is cluster cluster-2). Put the matching configuration, tls and data"
                         + " together.");
     }
@@ -84,7 +84,7 @@ class ForeignHelloTest {
         }
 
         @Override
-        public void refused(Fault fault, String text) {
+        public void refused(MessageCode fault, String text) {
             ends.add(fault + " " + text);
         }
     }

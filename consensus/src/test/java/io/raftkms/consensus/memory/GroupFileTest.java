@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ class GroupFileTest {
 
         Members.refuses(
                 () -> GroupFile.requireExists(files),
-                Fault.RAFT_GROUP_FILE_DAMAGED,
+                MessageCode.RAFT_GROUP_FILE_DAMAGED,
                 files.configurationFile(),
                 "is missing",
                 "Replace the member");
@@ -108,7 +108,7 @@ class GroupFileTest {
 
         Members.refuses(
                 () -> GroupFile.requireExists(files),
-                Fault.RAFT_GROUP_FILE_DAMAGED,
+                MessageCode.RAFT_GROUP_FILE_DAMAGED,
                 files.configurationFile(),
                 "is missing");
     }
@@ -168,7 +168,7 @@ class GroupFileTest {
             assertThat(isRestoredWithLastApplied(2)).isFalse();
             Members.refuses(
                     () -> GroupFile.check(written.configurationFile()),
-                    Fault.RAFT_GROUP_FILE_DAMAGED,
+                    MessageCode.RAFT_GROUP_FILE_DAMAGED,
                     written.configurationFile());
         }
 

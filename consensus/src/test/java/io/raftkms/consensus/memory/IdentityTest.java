@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class IdentityTest {
     void tellsMissingFromDamaged() throws Exception {
         Files.delete(directory.identity());
 
-        Members.refuses(this::read, Fault.IDENTITY_MISSING, directory.identity(), "Only init", "Replace the member");
+        Members.refuses(this::read, MessageCode.IDENTITY_MISSING, directory.identity(), "Only init", "Replace the member");
     }
 
     @Test
@@ -52,7 +52,7 @@ class IdentityTest {
             byte[] bad = good.clone();
             bad[i] ^= 0x01;
             Files.write(directory.identity(), bad);
-            Members.refuses(this::read, Fault.IDENTITY_DAMAGED, directory.identity(), "Replace the member");
+            Members.refuses(this::read, MessageCode.IDENTITY_DAMAGED, directory.identity(), "Replace the member");
         }
     }
 
@@ -60,7 +60,7 @@ class IdentityTest {
     void anEmptyFileIsDamage() throws Exception {
         Members.truncate(directory.identity(), 0);
 
-        Members.refuses(this::read, Fault.IDENTITY_DAMAGED, directory.identity(), "Replace the member");
+        Members.refuses(this::read, MessageCode.IDENTITY_DAMAGED, directory.identity(), "Replace the member");
     }
 
     @Test
@@ -71,7 +71,7 @@ class IdentityTest {
 
         Members.refuses(
                 this::read,
-                Fault.FORMAT_UNKNOWN,
+                MessageCode.FORMAT_VERSION_UNKNOWN,
                 directory.identity(),
                 " was written by another version of raftkms: it has format 2, this version of raftkms knows only 1. ");
     }
@@ -80,7 +80,7 @@ class IdentityTest {
     void anotherClusterIsNamed() {
         Members.refuses(
                 () -> Members.IDENTITY.require(directory, "cluster-2", Members.A),
-                Fault.IDENTITY_MISMATCH,
+                MessageCode.IDENTITY_MISMATCH,
                 directory.identity(),
                 "a member of another cluster: cluster-1",
                 "cluster-2",
@@ -91,7 +91,7 @@ class IdentityTest {
     void anotherMemberIsNamed() {
         Members.refuses(
                 () -> Members.IDENTITY.require(directory, Members.CLUSTER, Members.B),
-                Fault.IDENTITY_MISMATCH,
+                MessageCode.IDENTITY_MISMATCH,
                 directory.identity(),
                 Members.A.toString(),
                 Members.B.toString());

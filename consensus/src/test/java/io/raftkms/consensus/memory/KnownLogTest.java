@@ -1,11 +1,11 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.StartChecks.KnownLog;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +28,7 @@ class KnownLogTest {
         MemberFaultException refusal =
                 catchThrowableOfType(MemberFaultException.class, () -> known.require(new LogPosition(term, index)));
 
-        assertThat(refusal.fault()).isEqualTo(Fault.WATERMARK_REGRESSION);
+        assertThat(refusal.fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(refusal)
                 .hasMessageContaining("The cluster's log has entry " + index + " (term " + term
                         + "), but this member has already applied entry ")

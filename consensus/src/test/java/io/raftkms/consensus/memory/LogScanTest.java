@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.VoteDirectoryFsync.VoteFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -94,7 +94,7 @@ class LogScanTest {
         Path file = segments.get(0).file();
         Members.flip(file, 3000);
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, file, "at byte 2", "Replace the member");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, file, "at byte 2", "Replace the member");
     }
 
     @Test
@@ -102,14 +102,14 @@ class LogScanTest {
         Path file = openSegment().file();
         Members.flip(file, 3);
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, file, "at byte 8", "Replace the member");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, file, "at byte 8", "Replace the member");
     }
 
     @Test
     void everyFlippedByteOfTheOpenSegmentIsRefused() throws Exception {
         Path file = openSegment().file();
         byte[] good = Files.readAllBytes(file);
-        List<Fault> faults = new ArrayList<>();
+        List<MessageCode> faults = new ArrayList<>();
         for (int i = 0; i < good.length; i += 97) {
             byte[] bad = good.clone();
             bad[i] ^= 0x04;
@@ -121,7 +121,7 @@ class LogScanTest {
                 assertThat(e.getMessage()).contains(file.toString()).contains("Replace the member");
             }
         }
-        assertThat(faults).hasSize((good.length + 96) / 97).containsOnly(Fault.RAFT_LOG_DAMAGED, Fault.RAFT_LOG_TORN);
+        assertThat(faults).hasSize((good.length + 96) / 97).containsOnly(MessageCode.RAFT_LOG_DAMAGED, MessageCode.RAFT_LOG_TORN);
     }
 
     @Test
@@ -129,7 +129,7 @@ class LogScanTest {
         Path file = openSegment().file();
         Members.flip(file, 60);
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, file, "at byte 8");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, file, "at byte 8");
     }
 
     @Test
@@ -144,7 +144,7 @@ class LogScanTest {
 
         Members.refuses(
                 this::scan,
-                Fault.RAFT_LOG_TORN,
+                MessageCode.RAFT_LOG_TORN,
                 file,
                 "nothing follows it",
                 "power was probably lost",
@@ -156,7 +156,7 @@ class LogScanTest {
         Path file = openSegment().file();
         Members.truncate(file, endOfRecords(Files.readAllBytes(file)) - 20);
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_TORN, file, "the file ends within a record");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_TORN, file, "the file ends within a record");
     }
 
     @Test
@@ -164,7 +164,7 @@ class LogScanTest {
         Path file = segments.get(1).file();
         Members.truncate(file, Files.size(file) / 2);
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, file, "its last readable entry is");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, file, "its last readable entry is");
     }
 
     @Test
@@ -174,7 +174,7 @@ class LogScanTest {
 
         Members.refuses(
                 () -> scan.requireReached(files, last, "run.json"),
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 files.groupDirectory(),
                 "ends at entry " + (openSegment().start() - 1),
                 "run.json says that this member has applied entry " + last,
@@ -188,7 +188,7 @@ class LogScanTest {
 
         Members.refuses(
                 this::scan,
-                Fault.RAFT_LOG_DAMAGED,
+                MessageCode.RAFT_LOG_DAMAGED,
                 segments.get(2).file(),
                 " begins at entry " + segments.get(2).start() + ", but entry "
                         + segments.get(1).start() + " is expected",
@@ -200,7 +200,7 @@ class LogScanTest {
         RaftFiles.Segment first = segments.get(0);
         Files.move(first.file(), first.file().resolveSibling("log_inprogress_0"));
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, segments.get(1).file(), "after log_inprogress_0");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, segments.get(1).file(), "after log_inprogress_0");
     }
 
     @Test
@@ -210,7 +210,7 @@ class LogScanTest {
 
         Members.refuses(
                 () -> scan.requireReached(files, applied, "run.json"),
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 files.groupDirectory(),
                 "has term 1 there");
     }
@@ -229,7 +229,7 @@ class LogScanTest {
 
         Members.refuses(
                 this::scan,
-                Fault.VOTE_FILE_OLD,
+                MessageCode.VOTE_FILE_OLD,
                 files.voteFile(),
                 " has term 0, but the log beside it reaches term 1",
                 "Replace the member");
@@ -279,17 +279,17 @@ class LogScanTest {
 
         Files.writeString(files.forcedVoteFile(), vote.replace("term=1", "term=0"));
         Files.writeString(files.voteFile(), "");
-        Members.refuses(this::scan, Fault.VOTE_FILE_OLD, files.voteFile(), "an older copy");
+        Members.refuses(this::scan, MessageCode.VOTE_FILE_OLD, files.voteFile(), "an older copy");
 
         Files.writeString(files.forcedVoteFile(), "");
-        Members.refuses(this::scan, Fault.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
+        Members.refuses(this::scan, MessageCode.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
 
         Files.writeString(files.forcedVoteFile(), vote);
         Files.writeString(files.voteFile(), vote.substring(0, vote.length() / 2));
-        Members.refuses(this::scan, Fault.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
+        Members.refuses(this::scan, MessageCode.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
 
         Files.delete(files.voteFile());
-        Members.refuses(this::scan, Fault.VOTE_FILE_DAMAGED, files.voteFile(), "is missing", "Replace the member");
+        Members.refuses(this::scan, MessageCode.VOTE_FILE_DAMAGED, files.voteFile(), "is missing", "Replace the member");
     }
 
     @Test
@@ -298,7 +298,7 @@ class LogScanTest {
 
         Members.refuses(
                 this::scan,
-                Fault.VOTE_FILE_DAMAGED,
+                MessageCode.VOTE_FILE_DAMAGED,
                 files.voteFile(),
                 "is missing, although there is a log",
                 "Replace the member");
@@ -318,7 +318,7 @@ class LogScanTest {
                 vote.replace("term=1", "\\u00zz=1"));
         for (String text : damaged) {
             Files.writeString(files.voteFile(), text, StandardCharsets.UTF_8);
-            Members.refuses(this::scan, Fault.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
+            Members.refuses(this::scan, MessageCode.VOTE_FILE_DAMAGED, files.voteFile(), "is damaged", "Replace the member");
         }
     }
 
@@ -329,7 +329,7 @@ class LogScanTest {
             Files.writeString(files.configurationFile(), text, StandardCharsets.UTF_8);
             Members.refuses(
                     this::scan,
-                    Fault.RAFT_GROUP_FILE_DAMAGED,
+                    MessageCode.RAFT_GROUP_FILE_DAMAGED,
                     files.configurationFile(),
                     "does not list the members",
                     "Replace the member");
@@ -359,7 +359,7 @@ class LogScanTest {
         scan.requireReached(files, installed, "run.json");
         LogPosition otherTerm = new LogPosition(2, installed.index());
         Members.refuses(
-                () -> scan.requireReached(files, otherTerm, "run.json"), Fault.RAFT_DATA_LOST, files.groupDirectory());
+                () -> scan.requireReached(files, otherTerm, "run.json"), MessageCode.RAFT_LOG_LOST, files.groupDirectory());
     }
 
     @Test
@@ -367,7 +367,7 @@ class LogScanTest {
         RatisLog.snapshot(files, new LogPosition(1, segments.get(1).start() - 2));
         Files.delete(segments.get(0).file());
 
-        Members.refuses(this::scan, Fault.RAFT_LOG_DAMAGED, segments.get(1).file(), "a segment is missing");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_DAMAGED, segments.get(1).file(), "a segment is missing");
     }
 
     @Test
@@ -375,7 +375,7 @@ class LogScanTest {
         Path snapshot = RatisLog.snapshot(files, new LogPosition(1, 40));
         Members.flip(snapshot, 1);
 
-        Members.refuses(this::scan, Fault.RAFT_SNAPSHOT_DAMAGED, snapshot, "MD5", "Replace the member");
+        Members.refuses(this::scan, MessageCode.SNAPSHOT_DAMAGED, snapshot, "MD5", "Replace the member");
     }
 
     @Test
@@ -386,7 +386,7 @@ class LogScanTest {
         Files.write(snapshot, newer);
         Files.delete(snapshot.resolveSibling(snapshot.getFileName() + ".md5"));
 
-        Members.refuses(this::scan, Fault.FORMAT_UNKNOWN, snapshot, "format version 2");
+        Members.refuses(this::scan, MessageCode.FORMAT_VERSION_UNKNOWN, snapshot, "format version 2");
     }
 
     @Test
@@ -395,7 +395,7 @@ class LogScanTest {
         Path renamed = snapshot.resolveSibling("snapshot.1_41");
         Files.move(snapshot, renamed);
 
-        Members.refuses(this::scan, Fault.RAFT_SNAPSHOT_DAMAGED, renamed, "it ends at 40 (term 1)", "41 (term 1)");
+        Members.refuses(this::scan, MessageCode.SNAPSHOT_DAMAGED, renamed, "it ends at 40 (term 1)", "41 (term 1)");
     }
 
     @Test
@@ -404,7 +404,7 @@ class LogScanTest {
 
         Members.refuses(
                 this::scan,
-                Fault.RAFT_SNAPSHOT_DAMAGED,
+                MessageCode.SNAPSHOT_DAMAGED,
                 files.snapshotDirectory(),
                 "The newest snapshot in ",
                 " ends at 40 (term 2)",

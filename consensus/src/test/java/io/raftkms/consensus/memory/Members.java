@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -85,7 +85,7 @@ final class Members {
     }
 
     /** Asserts that a start is refused with this fault, and that the message names the file and says what to do. */
-    static void refuses(ThrowingCallable start, Fault fault, Path named, String... said) {
+    static void refuses(ThrowingCallable start, MessageCode fault, Path named, String... said) {
         MemberFaultException refusal = catchThrowableOfType(MemberFaultException.class, start);
         Assertions.assertThat(refusal).as("refusal").isNotNull();
         Assertions.assertThat(refusal.fault()).as(refusal.getMessage()).isEqualTo(fault);

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.memory.PeersFile.PeerRecord;
 import io.raftkms.consensus.memory.PeersFile.PeersStore;
 import io.raftkms.protocol.Sha256;
@@ -92,7 +92,7 @@ class PeersFileTest {
 
         Members.refuses(
                 () -> PeersFile.open(directory, used),
-                Fault.PEERS_FILE_MISSING,
+                MessageCode.PEERS_FILE_MISSING,
                 directory.peers(),
                 " although this member has run before. ",
                 "Replace the member");
@@ -108,7 +108,7 @@ class PeersFileTest {
             Files.write(directory.peers(), flipped);
             Members.refuses(
                     () -> PeersFile.open(directory, RUN),
-                    Fault.PEERS_FILE_DAMAGED,
+                    MessageCode.PEERS_FILE_DAMAGED,
                     directory.peers(),
                     "Replace the member");
         }
@@ -118,13 +118,13 @@ class PeersFileTest {
         String checked =
                 later.substring(0, later.lastIndexOf(",")) + ",\n  \"sha256\" : \"" + Sha256.hex(fields) + "\"\n}\n";
         Files.writeString(directory.peers(), checked);
-        Members.refuses(() -> PeersFile.open(directory, RUN), Fault.FORMAT_UNKNOWN, directory.peers(), "format 2");
+        Members.refuses(() -> PeersFile.open(directory, RUN), MessageCode.FORMAT_VERSION_UNKNOWN, directory.peers(), "format 2");
     }
 
     @Test
     void aFileOfAnotherMemberIsRefused() throws Exception {
         PeersFile.first(Members.B, FIRST).write(directory);
 
-        Members.refuses(() -> PeersFile.open(directory, RUN), Fault.IDENTITY_MISMATCH, directory.peers());
+        Members.refuses(() -> PeersFile.open(directory, RUN), MessageCode.IDENTITY_MISMATCH, directory.peers());
     }
 }

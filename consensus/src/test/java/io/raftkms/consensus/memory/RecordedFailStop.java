@@ -1,18 +1,18 @@
 package io.raftkms.consensus.memory;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.FailStop;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Records the faults that would end the process. */
 public final class RecordedFailStop implements FailStop {
-    record Halt(Fault fault, String detail) {}
+    record Halt(MessageCode fault, String detail) {}
 
     private final List<Halt> halts = new CopyOnWriteArrayList<>();
 
     @Override
-    public void halt(Fault fault, String detail, Throwable cause) {
+    public void halt(MessageCode fault, String detail, Throwable cause) {
         halts.add(new Halt(fault, detail));
     }
 

@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.RunRecord.RunRecordWriter;
 import io.raftkms.consensus.memory.Watermark.MarkChange;
 import java.lang.reflect.Proxy;
@@ -105,7 +105,7 @@ class RunRecordTest {
 
         assertThatThrownBy(writer::forceNow).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail())
                 .contains(directory.run().toString())
                 .contains("If the disk is full, free space")
@@ -119,7 +119,7 @@ class RunRecordTest {
 
         assertThatThrownBy(writer::forceNow).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DATA_DIRECTORY_GONE);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DATA_DIRECTORY_GONE);
         assertThat(failStop.only().detail())
                 .startsWith(directory.root() + " is not the directory that this member started with: ")
                 .contains("does not exist");
@@ -135,7 +135,7 @@ class RunRecordTest {
 
         assertThatThrownBy(writer::forceNow).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
     }
 
     @Test
@@ -147,7 +147,7 @@ class RunRecordTest {
             byte[] bad = good.clone();
             bad[i] ^= 0x01;
             Files.write(directory.run(), bad);
-            Members.refuses(this::read, Fault.RUN_RECORD_DAMAGED, directory.run(), "Replace the member");
+            Members.refuses(this::read, MessageCode.RUN_RECORD_DAMAGED, directory.run(), "Replace the member");
         }
     }
 
@@ -159,7 +159,7 @@ class RunRecordTest {
                         CheckedJson.decode(Files.readAllBytes(directory.run())).put("more", 1)));
 
         Members.refuses(
-                this::read, Fault.RUN_RECORD_DAMAGED, directory.run(), "fields that this version of raftkms does not");
+                this::read, MessageCode.RUN_RECORD_DAMAGED, directory.run(), "fields that this version of raftkms does not");
     }
 
     private RunRecord read() throws MemberFaultException {

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.StartChecks.MemberStore;
 import io.raftkms.consensus.memory.Watermark.MarkChange;
 import java.nio.file.Files;
@@ -61,7 +61,7 @@ class StartChecksTest {
             assertThat(store.raftData().isEmpty()).isTrue();
             assertThat(store.known().lastIndex()).isEqualTo(-1);
             assertThat(directory.watermark()).exists();
-            Members.refuses(this::start, Fault.DATA_DIRECTORY_LOCKED, directory.root());
+            Members.refuses(this::start, MessageCode.DATA_DIRECTORY_IN_USE, directory.root());
         }
     }
 
@@ -111,7 +111,7 @@ class StartChecksTest {
         store.runRecord().applied(new LogPosition(1, 1));
 
         Awaitility.await().until(() -> !failStop.halts().isEmpty());
-        assertThat(failStop.halts().get(0).fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.halts().get(0).fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
     }
 
     @Test
@@ -121,7 +121,7 @@ class StartChecksTest {
 
         Members.refuses(
                 this::start,
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 group,
                 "has applied entry 12 (term 1)",
                 "not mounted",
@@ -135,7 +135,7 @@ class StartChecksTest {
         start().close();
         Members.delete(directory.raft());
 
-        Members.refuses(this::start, Fault.RAFT_DATA_LOST, group, "has voted", "Replace the member");
+        Members.refuses(this::start, MessageCode.RAFT_LOG_LOST, group, "has voted", "Replace the member");
     }
 
     @Test
@@ -145,7 +145,7 @@ class StartChecksTest {
         ahead.write(directory);
 
         Members.refuses(
-                this::start, Fault.RAFT_DATA_LOST, group, directory.run().toString(), "1000 (term 1)");
+                this::start, MessageCode.RAFT_LOG_LOST, group, directory.run().toString(), "1000 (term 1)");
     }
 
     @Test
@@ -164,7 +164,7 @@ class StartChecksTest {
 
         Members.refuses(
                 this::start,
-                Fault.RAFT_DATA_LOST,
+                MessageCode.RAFT_LOG_LOST,
                 group,
                 directory.watermark().toString(),
                 " says that this member has applied entry 900 (term 1)");
@@ -177,7 +177,7 @@ class StartChecksTest {
 
         for (int attempt = 0; attempt < 2; attempt++) {
             Members.refuses(
-                    this::start, Fault.RUN_RECORD_MISSING, directory.run(), group + " exists", "Replace the member");
+                    this::start, MessageCode.RUN_RECORD_MISSING, directory.run(), group + " exists", "Replace the member");
         }
     }
 
@@ -186,7 +186,7 @@ class StartChecksTest {
         start().close();
         Files.delete(directory.run());
 
-        Members.refuses(this::start, Fault.RUN_RECORD_MISSING, directory.run(), directory.watermark() + " exists");
+        Members.refuses(this::start, MessageCode.RUN_RECORD_MISSING, directory.run(), directory.watermark() + " exists");
     }
 
     @Test
@@ -194,7 +194,7 @@ class StartChecksTest {
         start().close();
         Members.flip(directory.run(), 30);
 
-        Members.refuses(this::start, Fault.RUN_RECORD_DAMAGED, directory.run(), "Replace the member");
+        Members.refuses(this::start, MessageCode.RUN_RECORD_DAMAGED, directory.run(), "Replace the member");
     }
 
     @Test
@@ -203,7 +203,7 @@ class StartChecksTest {
 
         Members.refuses(
                 this::start,
-                Fault.IDENTITY_MISMATCH,
+                MessageCode.IDENTITY_MISMATCH,
                 directory.run(),
                 Members.B.toString(),
                 "never be copied",
@@ -222,7 +222,7 @@ class StartChecksTest {
                 scheduler,
                 failStop);
 
-        Members.refuses(checks::run, Fault.IDENTITY_MISMATCH, directory.identity(), "a member of another cluster");
+        Members.refuses(checks::run, MessageCode.IDENTITY_MISMATCH, directory.identity(), "a member of another cluster");
         assertThat(directory.run()).doesNotExist();
     }
 
@@ -233,14 +233,14 @@ class StartChecksTest {
         Files.move(group, directory.raft().resolve(other));
 
         Members.refuses(
-                this::start, Fault.RAFT_DATA_FOREIGN, directory.raft(), other, "another cluster", "Replace the member");
+                this::start, MessageCode.RAFT_DATA_FOREIGN, directory.raft(), other, "another cluster", "Replace the member");
     }
 
     @Test
     void aMissingIdentityIsRefused() throws Exception {
         Files.delete(directory.identity());
 
-        Members.refuses(this::start, Fault.IDENTITY_MISSING, directory.identity());
+        Members.refuses(this::start, MessageCode.IDENTITY_MISSING, directory.identity());
     }
 
     @Test
@@ -248,8 +248,8 @@ class StartChecksTest {
         start().close();
         Members.flip(directory.watermark(), 20);
 
-        Members.refuses(this::start, Fault.WATERMARK_DAMAGED, directory.watermark());
-        Members.refuses(this::start, Fault.WATERMARK_DAMAGED, directory.watermark());
+        Members.refuses(this::start, MessageCode.WATERMARK_DAMAGED, directory.watermark());
+        Members.refuses(this::start, MessageCode.WATERMARK_DAMAGED, directory.watermark());
     }
 
     @Test
@@ -257,7 +257,7 @@ class StartChecksTest {
         runOnce();
         Files.delete(directory.watermark());
 
-        Members.refuses(this::start, Fault.WATERMARK_MISSING, directory.watermark(), "12 (term 1)");
+        Members.refuses(this::start, MessageCode.WATERMARK_MISSING, directory.watermark(), "12 (term 1)");
     }
 
     @Test
@@ -266,7 +266,7 @@ class StartChecksTest {
         Files.delete(directory.watermark());
         Files.createDirectory(directory.watermark());
 
-        Members.refuses(this::start, Fault.DISK_READ_FAILED, directory.watermark(), "Cannot read ", "replace the disk");
+        Members.refuses(this::start, MessageCode.DISK_READ_FAILED, directory.watermark(), "Cannot read ", "replace the disk");
     }
 
     @Test
@@ -276,7 +276,7 @@ class StartChecksTest {
 
         Members.refuses(
                 this::start,
-                Fault.DISK_WRITE_FAILED,
+                MessageCode.DISK_WRITE_FAILED,
                 directory.run(),
                 "If the disk is full, free space, then start the member.");
     }

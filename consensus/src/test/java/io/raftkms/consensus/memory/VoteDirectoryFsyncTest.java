@@ -1,9 +1,9 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.memory.CheckedJson.DamagedFileException;
 import io.raftkms.consensus.memory.VoteDirectoryFsync.VoteFile;
@@ -44,7 +44,7 @@ class VoteDirectoryFsyncTest {
         assertThat(failStop.halts()).isEmpty();
 
         assertThatThrownBy(() -> force.forceTerm(4)).isInstanceOf(IllegalStateException.class);
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail()).contains("raft-meta").contains("term 3 while Raft is in term 4");
     }
 
@@ -123,7 +123,7 @@ class VoteDirectoryFsyncTest {
         put(current, "");
 
         assertThatThrownBy(force::force).isInstanceOf(IllegalStateException.class);
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(VoteFile.read(VoteNames.selected(files))).isEqualTo(new VoteFile(3, A));
         files.rewrite();
         assertThat(VoteFile.read(files.voteFile())).isEqualTo(new VoteFile(3, A));
@@ -270,7 +270,7 @@ class VoteDirectoryFsyncTest {
         assertThat(failStop.halts()).isEmpty();
 
         assertThatThrownBy(() -> force.forceOwnVote(3, B)).isInstanceOf(IllegalStateException.class);
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail()).contains("leads in term 3").contains(A);
     }
 

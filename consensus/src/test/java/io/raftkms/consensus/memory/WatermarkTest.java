@@ -1,10 +1,10 @@
 package io.raftkms.consensus.memory;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.memory.Watermark.MarkChange;
 import io.raftkms.consensus.memory.Watermark.RestoredMark;
 import io.raftkms.consensus.memory.WatermarkFile.WatermarkSlot;
@@ -78,7 +78,7 @@ class WatermarkTest {
 
         assertThatThrownBy(() -> reserve(KEY, 11, 3)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.WATERMARK_REGRESSION);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(failStop.only().detail())
                 .contains("3 (term 1) sets 11/0/prevote")
                 .contains("chain-1")
@@ -93,7 +93,7 @@ class WatermarkTest {
 
         assertThatThrownBy(() -> reserve(KEY, 9, 2)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.WATERMARK_REGRESSION);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
     }
 
     @Test
@@ -139,7 +139,7 @@ class WatermarkTest {
         assertThat(watermark.at(KEY)).contains(Members.prevote(6));
 
         assertThatThrownBy(() -> restore(KEY, 5, 45, 60)).isInstanceOf(IllegalStateException.class);
-        assertThat(failStop.only().fault()).isEqualTo(Fault.WATERMARK_REGRESSION);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(failStop.only().detail())
                 .contains("The snapshot at 60 (term 1) has 5/0/prevote")
                 .contains(directory.watermark().toString())
@@ -255,7 +255,7 @@ class WatermarkTest {
         int before = failStop.halts().size();
         assertThatThrownBy(change).isInstanceOf(IllegalStateException.class).hasMessageContaining(said);
         assertThat(failStop.halts()).hasSize(before + 1);
-        assertThat(failStop.halts().get(before).fault()).isEqualTo(Fault.WATERMARK_REGRESSION);
+        assertThat(failStop.halts().get(before).fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
     }
 
     private boolean advance(MarkChange.Kind kind, KeyId key, long height, long term, long index) {
@@ -316,7 +316,7 @@ class WatermarkTest {
 
         Members.refuses(
                 this::open,
-                Fault.WATERMARK_DAMAGED,
+                MessageCode.WATERMARK_DAMAGED,
                 directory.watermark(),
                 "both slots of record 0 (at byte 256) are unreadable",
                 "Replace the member");
@@ -330,7 +330,7 @@ class WatermarkTest {
             byte[] bad = good.clone();
             bad[i] ^= 0x10;
             Files.write(directory.watermark(), bad);
-            Members.refuses(this::open, Fault.WATERMARK_DAMAGED, directory.watermark(), "Replace the member");
+            Members.refuses(this::open, MessageCode.WATERMARK_DAMAGED, directory.watermark(), "Replace the member");
         }
     }
 
@@ -352,7 +352,7 @@ class WatermarkTest {
         watermark.close();
         Members.truncate(directory.watermark(), 400);
 
-        Members.refuses(this::open, Fault.WATERMARK_DAMAGED, directory.watermark(), "length of 400 bytes");
+        Members.refuses(this::open, MessageCode.WATERMARK_DAMAGED, directory.watermark(), "length of 400 bytes");
     }
 
     @Test
@@ -361,7 +361,7 @@ class WatermarkTest {
 
         Members.refuses(
                 () -> Watermark.open(directory, new Identity(Members.CLUSTER, Members.B), run, failStop),
-                Fault.WATERMARK_DAMAGED,
+                MessageCode.WATERMARK_DAMAGED,
                 directory.watermark(),
                 "not the file of " + Members.B);
     }
@@ -374,7 +374,7 @@ class WatermarkTest {
 
         Members.refuses(
                 this::open,
-                Fault.WATERMARK_MISSING,
+                MessageCode.WATERMARK_MISSING,
                 directory.watermark(),
                 "is missing",
                 "9 (term 1)",
@@ -390,7 +390,7 @@ class WatermarkTest {
 
         Members.refuses(
                 this::open,
-                Fault.WATERMARK_MISSING,
+                MessageCode.WATERMARK_MISSING,
                 directory.watermark(),
                 "holds 1 keys, but run.json says that this member has applied up to ");
     }
@@ -414,14 +414,14 @@ class WatermarkTest {
 
         Members.refuses(
                 () -> watermark.verifyCovers(Map.of(KEY, Members.prevote(10)), 2),
-                Fault.WATERMARK_AHEAD,
+                MessageCode.WATERMARK_AHEAD,
                 directory.watermark(),
                 " has 11/0/prevote from log entry ",
                 ", but the ledger, replayed up to 2, has 10/0/prevote",
                 "Replace the member");
         Members.refuses(
                 () -> watermark.verifyCovers(Map.<KeyId, HeightRoundStep>of(), 2),
-                Fault.WATERMARK_AHEAD,
+                MessageCode.WATERMARK_AHEAD,
                 directory.watermark(),
                 "no such key");
     }
@@ -433,7 +433,7 @@ class WatermarkTest {
 
         assertThatThrownBy(() -> reserve(KEY, 11, 2)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail())
                 .contains(directory.watermark().toString())
                 .contains("If the disk is full, free space");
@@ -445,7 +445,7 @@ class WatermarkTest {
 
         assertThatThrownBy(() -> set(KEY, 10, 1)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.only().fault()).isEqualTo(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
     }
 
     @Test

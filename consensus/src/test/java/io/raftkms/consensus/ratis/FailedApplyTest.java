@@ -1,11 +1,11 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.AppliedObserver;
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.RecordedFailStop;
 import io.raftkms.consensus.cluster.TestCluster;
 import io.raftkms.consensus.ledger.Command;
@@ -51,7 +51,7 @@ class FailedApplyTest {
 
         assertThatThrownBy(() -> stateMachine.applyTransaction(enrolment)).isInstanceOf(IllegalStateException.class);
 
-        assertThat(failStop.faults()).containsExactly(Fault.APPLY_FAILED);
+        assertThat(failStop.faults()).containsExactly(MessageCode.APPLY_FAILED);
         assertThat(failStop.details()).containsExactly("Log entry 7 cannot be applied: a defect");
         assertThat(stateMachine.ledger()).isSameAs(LedgerState.EMPTY);
     }

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.memory.GroupFile;
 import io.raftkms.consensus.ratis.LedgerStateMachine.GroupRecord;
 import java.io.UncheckedIOException;
@@ -21,7 +21,7 @@ class GroupRecordTest {
     @TempDir
     Path directory;
 
-    private final List<Fault> halts = new ArrayList<>();
+    private final List<MessageCode> halts = new ArrayList<>();
 
     @Test
     void keepsAMembershipThatRatisCouldNotWrite() {
@@ -40,7 +40,7 @@ class GroupRecordTest {
                 .hasMessageContaining(
                         "The membership from log entry 7 could not be written to " + gone.resolve("raft-meta.conf"));
 
-        assertThat(halts).containsExactly(Fault.DISK_WRITE_FAILED);
+        assertThat(halts).containsExactly(MessageCode.DISK_WRITE_FAILED);
         assertThat(Files.exists(gone)).isFalse();
     }
 

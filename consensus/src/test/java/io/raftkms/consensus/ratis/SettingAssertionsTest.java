@@ -1,11 +1,11 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.TestCluster;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
@@ -52,7 +52,7 @@ class SettingAssertionsTest {
         assertThatThrownBy(() -> SettingAssertions.check(properties, EQUAL))
                 .hasMessageStartingWith("Raft would start unsafely: " + key)
                 .isInstanceOfSatisfying(
-                        MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(Fault.RATIS_SETTING_UNSAFE));
+                        MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(MessageCode.SETTING_UNSAFE));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.ratis;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.RecordedFailStop;
 import io.raftkms.consensus.cluster.TestCluster;
 import io.raftkms.consensus.ledger.Command;
@@ -101,7 +101,7 @@ class SnapshotWriterTest {
 
         later.remove().run();
 
-        assertThat(failStop.faults()).containsExactly(Fault.DISK_WRITE_FAILED);
+        assertThat(failStop.faults()).containsExactly(MessageCode.DISK_WRITE_FAILED);
         assertThat(writer.take(state(2), at(11))).isEqualTo(NONE);
     }
 

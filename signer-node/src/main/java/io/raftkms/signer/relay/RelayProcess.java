@@ -2,7 +2,7 @@ package io.raftkms.signer.relay;
 
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.cluster.RelayChannel;
 import io.raftkms.consensus.names.HostNames;
@@ -96,7 +96,7 @@ public final class RelayProcess implements AutoCloseable {
         for (ValidatorSettings validator : configuration.validators()) {
             requireChain(tls.identity(), validator.chainId(), configuration);
             // Whether raw bytes are signed on a chain is for the leader to say.
-            plan.add(LinkSettings.of(validator, new IdentityKeyFile(secrets), LinkMode.ALL, true));
+            plan.add(validator.link(new IdentityKeyFile(secrets), LinkMode.ALL, true));
         }
         RelayProcess relay = new RelayProcess(configuration, tls, plan, clock, random);
         try {

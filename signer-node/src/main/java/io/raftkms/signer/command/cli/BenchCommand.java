@@ -42,6 +42,8 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import io.raftkms.signer.command.simulator.LoadOutcome;
+import io.raftkms.signer.common.message.ExitCode;
 
 /** {@code raftkms bench}. */
 @Command(
@@ -331,7 +333,7 @@ final class BenchCommand extends NodeCommand {
                 Files.write(environment.path(json), AdminJson.bytes(report));
             }
             homes.delete(base);
-            return report.exitCode().code();
+            return exitCode(report.outcome()).code();
         } catch (IOException | RuntimeException failed) {
             err().println("homes and logs are kept: " + base);
             throw failed;
@@ -365,7 +367,7 @@ final class BenchCommand extends NodeCommand {
             try {
                 LoadReport report = load.run(progress);
                 report(report);
-                return report.exitCode().code();
+                return exitCode(report.outcome()).code();
             } finally {
                 try {
                     Runtime.getRuntime().removeShutdownHook(onSignal);
@@ -400,6 +402,14 @@ final class BenchCommand extends NodeCommand {
                 throw Text.notWritten(json, e);
             }
         }
+    }
+
+    private static ExitCode exitCode(LoadOutcome outcome) {
+        return switch (outcome) {
+            case ALL_SIGNED -> ExitCode.OK;
+            case INCOMPLETE -> ExitCode.REFUSED;
+            case CONFLICT -> ExitCode.FOUND;
+        };
     }
 
     /** Prints how far a run over many heights has come, about once a second, one line at a time. */

@@ -1,6 +1,6 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.Identity;
 import io.raftkms.consensus.tls.PemFiles;
@@ -444,7 +444,7 @@ public final class CertificateCommand extends CommandGroup {
         try {
             return PemFiles.certificates(file).get(0);
         } catch (MemberFaultException e) {
-            throw new CommandException(MessageCode.of(e.fault()), e.getMessage(), e);
+            throw new CommandException(e.fault(), e.getMessage(), e);
         }
     }
 }

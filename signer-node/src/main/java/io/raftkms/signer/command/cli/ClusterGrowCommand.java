@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.config.ValidatorSettings;
 import io.raftkms.signer.command.cli.MemberArgument.MemberPlans;
 import io.raftkms.signer.command.cli.NewClusterCommand.NewClusterReport;
 import io.raftkms.signer.command.cli.Terminal.Question;
@@ -136,7 +137,7 @@ final class ClusterGrowCommand extends BaseCommand {
                     "--validator " + text + " is not OLD=NEW, NEW as " + ValidatorAddress.FORM);
             require(
                     ValidatorAddress.parse(matcher.group(2), Path.of("/")).isPresent(),
-                    "--validator: " + matcher.group(2) + " " + ValidatorAddress.refusal(matcher.group(2)));
+                    "--validator: " + matcher.group(2) + " " + ValidatorSettings.addressRefusal(matcher.group(2)));
             addresses.put(matcher.group(1), matcher.group(2));
         }
         return addresses;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.config.ConfigurationReading.Problem;
 import io.raftkms.signer.command.cli.ConfigCommand.ConfigCheckCommand;
 import io.raftkms.signer.command.cli.ConfigCommand.ConfigShowCommand;
 import io.raftkms.signer.command.home.NoiseIdentities;
@@ -84,10 +85,10 @@ final class ConfigCommand extends CommandGroup {
             }
             if (reading instanceof ConfigurationReading.Invalid invalid) {
                 List<Finding> problems = invalid.problems().stream()
-                        .map(one -> Finding.of(MessageCode.of(one.fault()).code(), one.spot(), one.text()))
+                        .map(one -> Finding.of(one.fault().code(), one.spot(), one.text()))
                         .toList();
                 return refuse(
-                        Failure.of(file, invalid.problems()),
+                        Problem.failures(file, invalid.problems()),
                         new Result(file.toString(), false, problems, List.of(), List.of(), List.of()));
             }
             ConfigurationReading.Valid valid = (ConfigurationReading.Valid) reading;

@@ -1,10 +1,10 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.config.ConfigurationReading.Problem;
 import io.raftkms.signer.common.config.Configuration;
 import io.raftkms.signer.common.config.ConfigurationFile;
 import io.raftkms.signer.common.config.ConfigurationFile.ConfigurationLocation;
 import io.raftkms.signer.common.config.ConfigurationReading;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Notice;
 import io.raftkms.signer.common.config.KeySettings;
 import io.raftkms.signer.common.config.YubiHsmSettings.YubiHsmAccess;
@@ -101,7 +101,7 @@ public final class ConfigurationOption {
         Path file = file();
         ConfigurationReading reading = ConfigurationFile.read(file);
         boolean lacksOnlyKeys = reading instanceof ConfigurationReading.Invalid invalid
-                && invalid.problems().stream().allMatch(problem -> problem.fault() == ConfigurationFault.NO_KEY);
+                && invalid.problems().stream().allMatch(problem -> problem.fault() == MessageCode.CONFIGURATION_NO_KEY);
         return lacksOnlyKeys ? reading.yubiHsms() : valid(file, reading).yubiHsms();
     }
 
@@ -129,7 +129,7 @@ public final class ConfigurationOption {
             return valid;
         }
         ConfigurationReading.Invalid invalid = (ConfigurationReading.Invalid) reading;
-        throw new CommandException(Failure.of(file, invalid.problems()));
+        throw new CommandException(Problem.failures(file, invalid.problems()));
     }
 
     /** Notices about a valid file, in the order of the file, including where tmkms left its state. */

@@ -1,6 +1,6 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.DataDirectory;
@@ -23,7 +23,6 @@ import io.raftkms.signer.common.config.ValidatorSettings;
 import io.raftkms.signer.common.key.ConsensusKey;
 import io.raftkms.signer.common.key.IdentityKeyFile;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.KeyRing;
 import io.raftkms.signer.common.key.KeyStores;
 import io.raftkms.signer.common.key.SecretFile;
@@ -124,17 +123,17 @@ final class ConfiguredFiles {
         try (SecretSeed seed = stores.read(file)) {
             wholeKeys.put(seed.publicKey(), file.name());
         } catch (KeyFaultException e) {
-            if (e.fault() == KeyFault.KEY_FILE_MISSING) {
+            if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(
-                        MessageCode.of(e.fault()),
+                        e.fault(),
                         "the consensus key of " + String.join(", ", file.chainIds()) + ", " + file.path()
                                 + ", does not exist",
                         "raftkms softsign import priv_validator_key.json " + Text.shellWord(file.path())));
-            } else if (e.fault() == KeyFault.PASSPHRASE_MISSING
+            } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && file.passphraseFile().isEmpty()) {
                 warnLocked(file.path(), "softsign");
             } else {
-                faults.add(Failure.of(e));
+                faults.add(e.failure());
             }
         }
     }
@@ -146,19 +145,19 @@ final class ConfiguredFiles {
             describe(share, file);
             stores.read(share);
         } catch (KeyFaultException e) {
-            if (e.fault() == KeyFault.KEY_FILE_MISSING) {
+            if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(
-                        MessageCode.of(e.fault()),
+                        e.fault(),
                         "this member's share of the key of " + String.join(", ", share.chainIds()) + ", " + share.path()
                                 + ", does not exist",
                         "raftkms softsign import --threshold T SHARE " + Text.shellWord(share.path())
                                 + ", with this member's own share or shard of Horcrux. If that is lost: raftkms softsign"
                                 + " empty-share, then raftkms cluster shares repair"));
-            } else if (e.fault() == KeyFault.PASSPHRASE_MISSING
+            } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && share.passphraseFile().isEmpty()) {
                 warnLocked(share.path(), "threshold");
             } else {
-                faults.add(Failure.of(e));
+                faults.add(e.failure());
             }
         }
     }
@@ -238,7 +237,7 @@ final class ConfiguredFiles {
                         MessageCode.KEY_UNUSABLE, "key " + settings.name() + " does not sign: " + report.cause()));
             }
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
         }
     }
 
@@ -253,7 +252,7 @@ final class ConfiguredFiles {
                 }
             }
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
         }
     }
 
@@ -263,7 +262,7 @@ final class ConfiguredFiles {
             (NoiseIdentities.files(configuration).contains(file) ? identities.readShared(file) : identities.read(file))
                     .destroy();
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
         }
     }
 
@@ -303,9 +302,9 @@ final class ConfiguredFiles {
                     .orElseThrow();
             MemberTls.load(settings, host, clock, (fault, detail) -> {});
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
         } catch (MemberFaultException e) {
-            faults.add(Failure.of(MessageCode.of(e.fault()), e.getMessage()));
+            faults.add(Failure.of(e.fault(), e.getMessage()));
         }
     }
 

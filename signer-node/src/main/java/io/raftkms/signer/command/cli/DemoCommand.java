@@ -146,7 +146,7 @@ final class DemoCommand extends BaseCommand {
         /** Makes the cluster with the same command that an operator would use. */
         void initCluster(List<String> arguments) {
             StringWriter said = new StringWriter();
-            int code = Program.commandLine(environment)
+            int code = new CommandTree(List.of(ClusterCommand.class)).commandLine(environment)
                     .setOut(new PrintWriter(said))
                     .setErr(new PrintWriter(said))
                     .execute(Stream.concat(arguments.stream(), threshold.map(t -> "--threshold=" + t).stream())

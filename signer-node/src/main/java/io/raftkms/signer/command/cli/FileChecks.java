@@ -1,6 +1,6 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.Identity;
 import io.raftkms.consensus.rule.KeyId;
@@ -86,7 +86,7 @@ final class FileChecks {
                 findings.add(certificate());
             }
         } catch (MemberFaultException e) {
-            Failure failure = Failure.of(MessageCode.of(e.fault()), e.getMessage());
+            Failure failure = Failure.of(e.fault(), e.getMessage());
             findings.add(Finding.fail(subject(failure), failure));
         }
         return findings;

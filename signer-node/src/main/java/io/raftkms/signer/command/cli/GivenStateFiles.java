@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
@@ -159,7 +160,7 @@ final class GivenStateFiles {
             throw new CommandException(
                     MessageCode.FILE_MISSING,
                     file + " does not exist",
-                    "check the path; if the file no longer exists: " + StateCommand.WITHOUT_STATE_FILE);
+                    "check the path; if the file no longer exists: " + FirstMarks.WITHOUT_STATE_FILE);
         } catch (IOException e) {
             throw new CommandException(MessageCode.FILE_UNREADABLE, file + ": " + Text.reason(e), e);
         }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.config.ValidatorSettings;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
@@ -34,6 +35,9 @@ import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import io.raftkms.signer.common.config.RelayConfiguration;
+import io.raftkms.signer.command.home.RelayHome.RelayPlan;
+import java.util.stream.Collectors;
 
 /** The options of commands that make a cluster, and the homes that follow from them. */
 abstract class NewClusterCommand extends BaseCommand {
@@ -155,7 +159,7 @@ abstract class NewClusterCommand extends BaseCommand {
             require(
                     RelayIdentity.NAME.matcher(relay).matches(),
                     "--relay is 1-32 lower-case letters, digits and hyphens");
-            RelayCommands.requireNoNoise(this, validators);
+            NewClusterCommand.requireNoNoise(this, validators);
             require(members.size() > 1, "--relay needs a cluster of several members");
             require(
                     members.stream().noneMatch(member -> member.startsWith(ClusterHomes.RELAY_DIRECTORY + "=")),
@@ -186,13 +190,30 @@ abstract class NewClusterCommand extends BaseCommand {
         for (String validator : validators) {
             command.require(
                     ValidatorAddress.parse(validator, Path.of("/")).isPresent(),
-                    "--validator " + validator + " " + ValidatorAddress.refusal(validator));
+                    "--validator " + validator + " " + ValidatorSettings.addressRefusal(validator));
             command.require(
                     !validator.startsWith("unix://") || validator.startsWith("unix:///"),
                     "--validator " + validator + " needs an absolute path: unix:///path");
         }
         command.require(
                 validators.stream().distinct().count() == validators.size(), "the same --validator is given twice");
+    }
+
+    static void requireNoNoise(BaseCommand command, List<String> validators) {
+        command.require(
+                validators.stream().noneMatch(address -> address.startsWith(ValidatorAddress.NOISE)),
+                "a relay runs on the node's host and needs no noise://; let the node listen on tcp://127.0.0.1:26658, or on unix://");
+    }
+
+    /** Prints what to do with the new home of a relay. */
+    static void printRelayHome(PrintWriter out, RelayPlan plan, Path home) {
+        out.println("Relay " + plan.name() + " for the host of the validator node: it dials "
+                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", "))
+                + ", which must be open to that host");
+        out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
+        out.println("  start   there: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
+                + RelayConfiguration.FILE_NAME);
+        out.println("          docs/relay.md has the steps for a service");
     }
 
     /** A sentence for an operator who is about to have an even number of members. */
@@ -235,7 +256,7 @@ abstract class NewClusterCommand extends BaseCommand {
             content = in.readNBytes(FileKind.CONSENSUS_KEY.maxBytes() + 1);
             return ImportedKey.parse(content, false);
         } catch (FileFormatException e) {
-            throw new CommandException(List.of(Failure.of(KeyFaultException.of(file, e))));
+            throw new CommandException(List.of(KeyFaultException.of(file, e).failure()));
         } catch (IOException e) {
             throw Text.notRead(file, e);
         } finally {
@@ -326,7 +347,7 @@ abstract class NewClusterCommand extends BaseCommand {
             plan.members().forEach(member -> printMember(out, member));
             plan.relayPlan().ifPresent(relay -> {
                 out.println();
-                RelayCommands.printHome(out, relay, directory.resolve(ClusterHomes.RELAY_DIRECTORY));
+                NewClusterCommand.printRelayHome(out, relay, directory.resolve(ClusterHomes.RELAY_DIRECTORY));
             });
             Path ca = directory.resolve(ClusterHomes.CA_DIRECTORY);
             out.println();

@@ -1,6 +1,6 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;

@@ -1,8 +1,7 @@
 package io.raftkms.signer.command.cli;
 
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.FailStop;
+import io.raftkms.consensus.FailStop;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.FailureText;
@@ -27,18 +26,14 @@ final class ProcessFailStop implements FailStop {
         this.err = err;
     }
 
-    @Override
-    public void halt(Fault fault, String detail, Throwable cause) {
-        halt(MessageCode.of(fault), detail, cause);
-    }
-
     /** Handler for the JVM: any thread that dies of an error takes the whole process with it. */
     void uncaught(Thread thread, Throwable failure) {
         MessageCode code = failure instanceof OutOfMemoryError ? MessageCode.OUT_OF_MEMORY : MessageCode.THREAD_DIED;
         halt(code, "thread " + thread.getName() + " died of " + failure, failure);
     }
 
-    private void halt(MessageCode code, String detail, Throwable cause) {
+    @Override
+    public void halt(MessageCode code, String detail, Throwable cause) {
         haltSoon(code.exitCode().code());
         try {
             LOG.error("{} {}: {}", code, code.title(), detail, isDefect(code) ? cause : null);

@@ -1,6 +1,7 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.config.ConfigurationReading.Problem;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.command.cli.Program.RaftkmsCommand;
 import io.raftkms.signer.command.cli.Program.VersionCommand;
@@ -110,7 +111,7 @@ final class RelayCommands {
             }
             ConfigurationReading reading = ConfigurationFile.readRelay(file);
             if (reading instanceof ConfigurationReading.Invalid invalid) {
-                throw new CommandException(Failure.of(file, invalid.problems()));
+                throw new CommandException(Problem.failures(file, invalid.problems()));
             }
             return (ConfigurationReading.OfRelay) reading;
         }
@@ -209,7 +210,7 @@ final class RelayCommands {
             String relay = nameOf(this, name);
             chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
             NewClusterCommand.requireValidators(this, validators);
-            requireNoNoise(this, validators);
+            NewClusterCommand.requireNoNoise(this, validators);
             require(
                     chains.size() == 1 || chains.size() == validators.size(),
                     "give one --chain-id, or one for each --validator");
@@ -224,7 +225,7 @@ final class RelayCommands {
             } catch (IOException e) {
                 throw Text.notWritten(home, e);
             }
-            result.print(new Result(relay, home.toString(), plan.chains()), text -> printHome(text, plan, home));
+            result.print(new Result(relay, home.toString(), plan.chains()), text -> NewClusterCommand.printRelayHome(text, plan, home));
             return ExitCode.OK.code();
         }
 
@@ -235,23 +236,6 @@ final class RelayCommands {
                     .orElseThrow(() ->
                             usage("--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
         }
-    }
-
-    static void requireNoNoise(BaseCommand command, List<String> validators) {
-        command.require(
-                validators.stream().noneMatch(address -> address.startsWith(ValidatorAddress.NOISE)),
-                "a relay runs on the node's host and needs no noise://; let the node listen on tcp://127.0.0.1:26658, or on unix://");
-    }
-
-    /** Prints what to do with the new home of a relay. */
-    static void printHome(PrintWriter out, RelayPlan plan, Path home) {
-        out.println("Relay " + plan.name() + " for the host of the validator node: it dials "
-                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", "))
-                + ", which must be open to that host");
-        out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
-        out.println("  start   there: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
-                + RelayConfiguration.FILE_NAME);
-        out.println("          docs/relay.md has the steps for a service");
     }
 
     /** {@code raftkms cluster relay renew}. */

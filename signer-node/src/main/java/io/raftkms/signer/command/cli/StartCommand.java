@@ -1,6 +1,6 @@
 package io.raftkms.signer.command.cli;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ratis.SerialFilter;
 import io.raftkms.signer.command.cli.Program.RaftkmsCommand;
 import io.raftkms.signer.command.cli.Program.VersionCommand;

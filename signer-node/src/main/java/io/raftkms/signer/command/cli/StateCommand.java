@@ -61,9 +61,6 @@ import picocli.CommandLine.Spec;
             StateRecoverCommand.class
         })
 public final class StateCommand extends CommandGroup {
-    /** Advice for a key that has signed before, when no file says up to which height. */
-    static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + FirstMarks.ABOVE;
-
     /** Prints what {@code state init} and {@code state import} did. */
     static void print(EnrolmentReport report, PrintWriter out) {
         out.println(verb(report) + " key " + ConsensusPublicKey.brief(report.publicKey()) + " on chain "

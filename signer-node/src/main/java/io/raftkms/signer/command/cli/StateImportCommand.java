@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli;
 
+import io.raftkms.signer.common.origin.FirstMarks;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.FileFormatException;
@@ -150,7 +151,7 @@ final class StateImportCommand extends BaseCommand {
             age.filter(time -> time.compareTo(OLD) > 0)
                     .ifPresent(time -> say("warning: the last signature in the file is " + text(time)
                             + " old. If the key has signed since, do not import the file, but run "
-                            + StateCommand.WITHOUT_STATE_FILE));
+                            + FirstMarks.WITHOUT_STATE_FILE));
             boolean shown = confirm(plan, file, age);
             watch.watch(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()));
             watch.requireAbove(plan);

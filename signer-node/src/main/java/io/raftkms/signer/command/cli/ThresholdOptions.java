@@ -130,7 +130,7 @@ final class ThresholdOptions {
             ConsensusPublicKey known = shares.publicKey(publicKey);
             return Collections.nCopies(holders, shares.file(known, threshold, List.of(), random));
         } catch (KeyFaultException e) {
-            throw new CommandException(List.of(Failure.of(e)));
+            throw new CommandException(List.of(e.failure()));
         }
     }
 }

@@ -70,7 +70,7 @@ public final class TmkmsStateFiles {
                             file + ", but " + other + ", which is where tmkms keeps the state of " + chainId
                                     + " according to this configuration",
                             "import the file that the old signer wrote last. If you are not certain which one that is: "
-                                    + StateCommand.WITHOUT_STATE_FILE);
+                                    + FirstMarks.WITHOUT_STATE_FILE);
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.demo;
 
+import io.raftkms.signer.command.simulator.LoadOutcome;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
@@ -261,8 +262,8 @@ public final class SitesRun {
         }
 
         @Override
-        public ExitCode exitCode() {
-            return stages.stream().allMatch(stage -> stage.unsigned() == 0) ? ExitCode.OK : ExitCode.REFUSED;
+        public LoadOutcome outcome() {
+            return stages.stream().allMatch(stage -> stage.unsigned() == 0) ? LoadOutcome.ALL_SIGNED : LoadOutcome.INCOMPLETE;
         }
     }
 

@@ -1,7 +1,7 @@
 package io.raftkms.signer.command.home;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.memory.DurableFiles;
@@ -84,7 +84,7 @@ public final class CertificateRenewal {
         MemberSettings.Tls files = settings.tls();
         if (!Files.exists(pendingKey())) {
             throw new MemberFaultException(
-                    Fault.TLS_MATERIAL_MISSING,
+                    MessageCode.TLS_MISSING,
                     pendingKey() + " is not there: no request is pending, or its certificate is installed already.",
                     null);
         }

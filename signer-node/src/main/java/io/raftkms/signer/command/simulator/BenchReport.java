@@ -196,8 +196,8 @@ public record BenchReport(
     }
 
     @Override
-    public ExitCode exitCode() {
-        return complete() ? ExitCode.OK : ExitCode.REFUSED;
+    public LoadOutcome outcome() {
+        return complete() ? LoadOutcome.ALL_SIGNED : LoadOutcome.INCOMPLETE;
     }
 
     /** Whether every request that was made was signed. */

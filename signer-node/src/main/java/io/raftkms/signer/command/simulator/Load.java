@@ -27,7 +27,7 @@ public interface Load {
     interface LoadReport {
         void print(PrintWriter out);
 
-        /** The exit code of the command that ran the load. */
-        ExitCode exitCode();
+        /** How the load ended. */
+        LoadOutcome outcome();
     }
 }

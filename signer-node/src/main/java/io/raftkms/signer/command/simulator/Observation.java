@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.simulator;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -49,6 +50,8 @@ public record Observation(
         ByteString publicKey,
         long beginNanos,
         long endNanos) {
+    private static final JsonMapper JSON = new JsonMapper();
+
     /** What happened. */
     public enum Event {
         REQUEST,
@@ -123,7 +126,7 @@ public record Observation(
 
         private String line(Observation seen) {
             HexFormat hex = HexFormat.of();
-            ObjectNode node = Json.LENIENT.createObjectNode();
+            ObjectNode node = Observation.JSON.createObjectNode();
             node.put("event", seen.event().name().toLowerCase(Locale.ROOT));
             node.put("validator", seen.validator());
             node.put("connection", seen.connection());
@@ -159,7 +162,7 @@ public record Observation(
             List<String> violations = new ArrayList<>();
             int signatures = 0;
             for (String line : Files.readAllLines(file)) {
-                JsonNode seen = Json.LENIENT.readTree(line);
+                JsonNode seen = Observation.JSON.readTree(line);
                 if (!seen.get("event").asText().equals("signature")) {
                     continue;
                 }

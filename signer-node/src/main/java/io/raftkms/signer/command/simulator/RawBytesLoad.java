@@ -130,8 +130,8 @@ public final class RawBytesLoad implements Load {
         }
 
         @Override
-        public ExitCode exitCode() {
-            return refused + invalid + lost == 0 ? ExitCode.OK : ExitCode.REFUSED;
+        public LoadOutcome outcome() {
+            return refused + invalid + lost == 0 ? LoadOutcome.ALL_SIGNED : LoadOutcome.INCOMPLETE;
         }
     }
 }

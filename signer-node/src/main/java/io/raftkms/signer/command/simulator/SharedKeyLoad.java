@@ -299,11 +299,11 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
         }
 
         @Override
-        public ExitCode exitCode() {
+        public LoadOutcome outcome() {
             if (differentSignatures > 0) {
-                return ExitCode.FOUND;
+                return LoadOutcome.CONFLICT;
             }
-            return passed() ? ExitCode.OK : ExitCode.REFUSED;
+            return passed() ? LoadOutcome.ALL_SIGNED : LoadOutcome.INCOMPLETE;
         }
 
         /**

@@ -1,9 +1,9 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.files.ConsensusAddress.PublicKeyText;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.Section.Key;
 import io.raftkms.signer.common.config.Section.Table;
@@ -89,7 +89,7 @@ public record ChainSettings(
                     + " current one.");
     static final Key<Object> STATE_HOOK = Key.unsupported(
             "state_hook",
-            ConfigurationFault.STATE_HOOK,
+            MessageCode.STATE_HOOK_UNSUPPORTED,
             "not supported: only the replicated ledger knows what was signed last. Remove the key; to set a minimum"
                     + " height once, run \"raftkms state init --height\"");
 
@@ -121,7 +121,7 @@ public record ChainSettings(
     static Optional<ChainSettings> read(Section section) {
         boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
         if (stops && !section.has(RPC)) {
-            section.problem(STOP_ON_FOREIGN_SIGNATURE, ConfigurationFault.CONFLICT, "needs rpc, to read commits from");
+            section.problem(STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT, "needs rpc, to read commits from");
         }
         section.read(ID).ifPresent(chain -> {
             Optional<Path> named = section.read(STATE_FILE);
@@ -207,7 +207,7 @@ public record ChainSettings(
                         PREFIX_FORM,
                         (text, place) -> Bech32.prefix(text)
                                 .or(() -> place.refuse(
-                                        ConfigurationFault.BAD_VALUE,
+                                        MessageCode.CONFIGURATION_BAD_VALUE,
                                         ValueTypes.quoted(text) + " is not " + PREFIX_FORM)),
                         ValueTypes::quoted);
 
@@ -231,7 +231,7 @@ public record ChainSettings(
             if (section.read(TYPE).equals(Optional.of(Type.BECH32))) {
                 for (Key<String> prefix : List.of(ACCOUNT_PREFIX, CONSENSUS_PREFIX)) {
                     if (!section.has(prefix)) {
-                        section.problem(prefix, ConfigurationFault.MISSING_KEY, "type bech32 needs it");
+                        section.problem(prefix, MessageCode.CONFIGURATION_MISSING_KEY, "type bech32 needs it");
                     }
                 }
             }

@@ -1,16 +1,16 @@
 package io.raftkms.signer.common.config;
 
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.BAD_VALUE;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.CONFLICT;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.EVEN_CLUSTER;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.MISSING_KEY;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.OUT_OF_RANGE;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.UNKNOWN_MEMBER;
+import io.raftkms.signer.common.message.MessageCode;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_BAD_VALUE;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_CONFLICT;
+import static io.raftkms.signer.common.message.MessageCode.EVEN_CLUSTER;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_MISSING_KEY;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_OUT_OF_RANGE;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_UNKNOWN_MEMBER;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Member;
 import io.raftkms.consensus.MemberSettings.Timeouts;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.Section.Entry;
 import io.raftkms.signer.common.config.Section.Key;
@@ -167,7 +167,7 @@ public record ClusterSettings(
         if (members.size() > 1) {
             for (Entry<Member> entry : members) {
                 MemberHost.fault(entry.value().host())
-                        .ifPresent(why -> entry.section().problem(ClusterMemberTable.HOST_KEY, BAD_VALUE, why));
+                        .ifPresent(why -> entry.section().problem(ClusterMemberTable.HOST_KEY, CONFIGURATION_BAD_VALUE, why));
             }
         }
         // If an element of the list is broken, its absence proves nothing.
@@ -186,11 +186,11 @@ public record ClusterSettings(
                     && members.stream()
                             .map(Entry::value)
                             .allMatch(one -> one.listener() || one.id().isWitness())) {
-                section.problem(MEMBERS, CONFLICT, "all voters are witnesses, so nobody could sign");
+                section.problem(MEMBERS, CONFIGURATION_CONFLICT, "all voters are witnesses, so nobody could sign");
             }
             if (voters == 1 && section.read(NEVER_LEADER).orElse(false)) {
                 section.problem(
-                        NEVER_LEADER, CONFLICT, "the cluster has only one voter, so no other member could lead");
+                        NEVER_LEADER, CONFIGURATION_CONFLICT, "the cluster has only one voter, so no other member could lead");
             }
             self = section.read(SELF).flatMap(own -> findSelf(section, own, members));
         }
@@ -224,19 +224,19 @@ public record ClusterSettings(
             return profile.map(given -> given.timeouts);
         }
         if (section.has(PROFILE)) {
-            section.problem(PROFILE, CONFLICT, "give either a profile or timeout_min_ms and timeout_max_ms");
+            section.problem(PROFILE, CONFIGURATION_CONFLICT, "give either a profile or timeout_min_ms and timeout_max_ms");
         }
         if (section.has(TIMEOUT_MIN) != section.has(TIMEOUT_MAX)) {
             Key<Integer> given = section.has(TIMEOUT_MIN) ? TIMEOUT_MIN : TIMEOUT_MAX;
             Key<Integer> other = section.has(TIMEOUT_MIN) ? TIMEOUT_MAX : TIMEOUT_MIN;
-            section.problem(given, MISSING_KEY, "also needs " + other.name());
+            section.problem(given, CONFIGURATION_MISSING_KEY, "also needs " + other.name());
             return Optional.empty();
         }
         if (min.isEmpty() || max.isEmpty()) {
             return Optional.empty();
         }
         if (min.get() >= max.get()) {
-            section.problem(TIMEOUT_MAX, OUT_OF_RANGE, max.get() + " is not above timeout_min_ms = " + min.get());
+            section.problem(TIMEOUT_MAX, CONFIGURATION_OUT_OF_RANGE, max.get() + " is not above timeout_min_ms = " + min.get());
         }
         return Optional.of(new Timeouts(Duration.ofMillis(min.get()), Duration.ofMillis(max.get())));
     }
@@ -251,7 +251,7 @@ public record ClusterSettings(
                     members.stream().map(entry -> entry.value().id().name()).toList();
             section.problem(
                     SELF,
-                    UNKNOWN_MEMBER,
+                    CONFIGURATION_UNKNOWN_MEMBER,
                     "no [[cluster.member]] has the name " + ValueTypes.quoted(own) + "; there are "
                             + String.join(", ", names) + Suggestion.sentence(own, names));
         }
@@ -278,7 +278,7 @@ public record ClusterSettings(
     private static void reportSecond(Map<String, Spot> seen, Entry<Member> entry, Key<?> key, String what) {
         Spot first = seen.putIfAbsent(what, entry.section().spot(key));
         if (first != null) {
-            entry.section().problem(key, CONFLICT, what + " is already used at " + first);
+            entry.section().problem(key, CONFIGURATION_CONFLICT, what + " is already used at " + first);
         }
     }
 
@@ -321,7 +321,7 @@ public record ClusterSettings(
                         "a host name or an address without port",
                         (text, place) -> SocketAddressText.isMistyped(text)
                                 ? place.refuse(
-                                        ConfigurationFault.BAD_VALUE, ValueTypes.quoted(text) + " is no IP address")
+                                        MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " is no IP address")
                                 : Optional.of(text),
                         ValueTypes::quoted)
                 .reporting(Placeholder::reportInName);
@@ -389,12 +389,12 @@ public record ClusterSettings(
             if (section.read(WITNESS).orElse(witness) != witness) {
                 section.problem(
                         WITNESS,
-                        CONFLICT,
+                        CONFIGURATION_CONFLICT,
                         "this member was made as " + (witness ? "a witness" : "a member with keys")
                                 + ", and its role cannot change; raftkms cluster replace puts one of the other kind in its place");
             }
             if (witness && section.read(LISTENER).orElse(false)) {
-                section.problem(LISTENER, CONFLICT, "a witness votes, so it cannot be a listener");
+                section.problem(LISTENER, CONFIGURATION_CONFLICT, "a witness votes, so it cannot be a listener");
             }
         }
     }

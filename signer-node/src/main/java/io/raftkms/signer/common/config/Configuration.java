@@ -1,10 +1,11 @@
 package io.raftkms.signer.common.config;
 
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.AMBIGUOUS_KEY;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.CONFLICT;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.KEY_NOT_SHARED;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.NO_KEY;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.UNKNOWN_CHAIN;
+import io.raftkms.signer.common.message.MessageCode;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_AMBIGUOUS_KEY;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_CONFLICT;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_KEY_NOT_SHARED;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_NO_KEY;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_UNKNOWN_CHAIN;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -12,7 +13,6 @@ import io.raftkms.consensus.memory.DataDirectory;
 import io.raftkms.consensus.memory.MembersFile;
 import io.raftkms.signer.common.config.ClusterSettings.ClusterMemberTable;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.KeySettings.KeyUse;
 import io.raftkms.signer.common.config.KeySettings.Providers;
@@ -254,7 +254,7 @@ public record Configuration(
             section.reading()
                     .problem(
                             section.spot(HTTP),
-                            ConfigurationFault.CONFLICT,
+                            MessageCode.CONFIGURATION_CONFLICT,
                             "[http] listens on " + http + ", and port " + port + " is this member's " + purpose
                                     + " port; give [http] another one");
         }
@@ -307,7 +307,7 @@ public record Configuration(
                 chain.section()
                         .problem(
                                 ChainSettings.GUESS_VOTES,
-                                CONFLICT,
+                                CONFIGURATION_CONFLICT,
                                 "this chain has a key under [[providers.threshold]], and no member signs with its share"
                                         + " before the node asks; remove guess_votes");
             }
@@ -358,7 +358,7 @@ public record Configuration(
                         name.apply(entry.value()), entry.section().spot(key));
                 if (first != null) {
                     entry.section()
-                            .problem(key, CONFLICT, "the same " + what + " is already configured at " + first + remedy);
+                            .problem(key, CONFIGURATION_CONFLICT, "the same " + what + " is already configured at " + first + remedy);
                 }
             }
         }
@@ -369,7 +369,7 @@ public record Configuration(
             if (allChains && !known.contains(chainId)) {
                 section.problem(
                         key,
-                        UNKNOWN_CHAIN,
+                        CONFIGURATION_UNKNOWN_CHAIN,
                         "no [[chain]] has the id " + ValueTypes.quoted(chainId) + Suggestion.sentence(chainId, known));
             }
             return known.contains(chainId);
@@ -393,14 +393,14 @@ public record Configuration(
                         .section()
                         .problem(
                                 ValidatorSettings.CHAIN_ID,
-                                NO_KEY,
+                                CONFIGURATION_NO_KEY,
                                 "no key under [providers] lists " + ValueTypes.quoted(chainId) + " in its chain_ids");
             } else if (named.isEmpty() && candidates.size() > 1) {
                 validator
                         .section()
                         .problem(
                                 ValidatorSettings.KEY,
-                                AMBIGUOUS_KEY,
+                                CONFIGURATION_AMBIGUOUS_KEY,
                                 "chain " + chainId + " has " + candidates.size()
                                         + " keys; set key to the one of this node: " + listed
                                         + ". name in the table of a key gives it another name");
@@ -409,7 +409,7 @@ public record Configuration(
                         .section()
                         .problem(
                                 ValidatorSettings.KEY,
-                                NO_KEY,
+                                CONFIGURATION_NO_KEY,
                                 named.get() + " is not a key of chain " + chainId + "; there are " + listed);
             } else {
                 return Optional.of(named.orElse(candidates.get(0)));
@@ -429,7 +429,7 @@ public record Configuration(
                         .section()
                         .problem(
                                 ValidatorSettings.CHAIN_ID,
-                                KEY_NOT_SHARED,
+                                CONFIGURATION_KEY_NOT_SHARED,
                                 "has the same key as the validator node at " + first
                                         + "; if both really are one validator, write shared_key = true under the [[chain]] "
                                         + chainId);

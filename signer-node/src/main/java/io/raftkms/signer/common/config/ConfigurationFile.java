@@ -1,6 +1,6 @@
 package io.raftkms.signer.common.config;
 
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.config.ConfigurationReading.Problem;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.Section.Reading;
@@ -75,11 +75,11 @@ public final class ConfigurationFile {
             }
             TomlParseResult toml = Toml.parse(text);
             if (!toml.hasErrors() && toml.isEmpty()) {
-                return invalid(ConfigurationFault.MISSING_KEY, "the file is empty, or all of it is commented out");
+                return invalid(MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty, or all of it is commented out");
             }
             return reading(toml, text, file, tables);
         } catch (NoSuchFileException e) {
-            return invalid(ConfigurationFault.FILE_MISSING, file + " does not exist");
+            return invalid(MessageCode.CONFIGURATION_MISSING, file + " does not exist");
         } catch (CharacterCodingException e) {
             return unreadable(file + " is not UTF-8 text");
         } catch (IOException e) {
@@ -127,7 +127,7 @@ public final class ConfigurationFile {
         int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
         Spot spot = new Spot(line, at - before.lastIndexOf('\n'));
         String limit = "brackets are nested too deep: more than " + Nesting.LIMIT + " in each other";
-        return new ConfigurationReading.Invalid(List.of(new Problem(spot, ConfigurationFault.SYNTAX, limit)));
+        return new ConfigurationReading.Invalid(List.of(new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, limit)));
     }
 
     private static ConfigurationReading reading(
@@ -142,7 +142,7 @@ public final class ConfigurationFile {
     private static ConfigurationReading ofRelay(TomlTable toml, Reading reading) {
         if (toml.contains("cluster") || toml.contains("providers")) {
             return invalid(
-                    ConfigurationFault.CONFLICT,
+                    MessageCode.CONFIGURATION_CONFLICT,
                     "this is the file of a member; a relay has a relay.toml, which raftkms cluster relay add writes");
         }
         return RelayConfiguration.read(new Section(RelayConfiguration.FILE, toml, Spot.START, reading))
@@ -153,7 +153,7 @@ public final class ConfigurationFile {
     private static ConfigurationReading ofMember(TomlTable toml, Reading reading) {
         if (toml.contains("relay")) {
             return invalid(
-                    ConfigurationFault.CONFLICT,
+                    MessageCode.CONFIGURATION_CONFLICT,
                     "this is the file of a relay, and only raftkms relay and raftkms config check take it; run other commands on a member");
         }
         Optional<Configuration> configuration =
@@ -171,7 +171,7 @@ public final class ConfigurationFile {
         String pasted = pasted(file, spot)
                 .map(character -> "; in this line is " + character)
                 .orElse("");
-        return new Problem(spot, ConfigurationFault.SYNTAX, text + pasted);
+        return new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, text + pasted);
     }
 
     /** A character at this place that only looks like the right one, or else the first of its line. */
@@ -182,10 +182,10 @@ public final class ConfigurationFile {
     }
 
     private static ConfigurationReading unreadable(String text) {
-        return invalid(ConfigurationFault.FILE_UNREADABLE, text);
+        return invalid(MessageCode.CONFIGURATION_UNREADABLE, text);
     }
 
-    private static ConfigurationReading invalid(ConfigurationFault fault, String text) {
+    private static ConfigurationReading invalid(MessageCode fault, String text) {
         return new ConfigurationReading.Invalid(List.of(new Problem(Spot.START, fault, text)));
     }
 

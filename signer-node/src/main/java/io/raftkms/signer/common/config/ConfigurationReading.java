@@ -1,8 +1,11 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.common.config.YubiHsmSettings.YubiHsmAccess;
 import java.util.List;
+import java.nio.file.Path;
+import io.raftkms.signer.common.message.CommandException.Failure;
 
 /** The result of reading a configuration file. */
 public sealed interface ConfigurationReading {
@@ -40,41 +43,6 @@ public sealed interface ConfigurationReading {
         }
     }
 
-    /** The kinds of error in a configuration file; the command line gives each its message code. */
-    public enum ConfigurationFault {
-        /** The file does not exist, or there is none in the places that are searched. */
-        FILE_MISSING,
-        /** The file cannot be read, is a directory, is not UTF-8, or is larger than 1 MiB. */
-        FILE_UNREADABLE,
-        /** Not TOML. */
-        SYNTAX,
-        UNKNOWN_KEY,
-        MISSING_KEY,
-        /** A value of the wrong type, for example text instead of a number. */
-        WRONG_TYPE,
-        /** A number outside its bounds. */
-        OUT_OF_RANGE,
-        /** A value of the right type that is not acceptable. */
-        BAD_VALUE,
-        /** Two entries are equal that must differ, or two settings exclude each other. */
-        CONFLICT,
-        UNKNOWN_CHAIN,
-        NO_KEY,
-        /** A chain has several keys, and the validator node does not say which one is its own. */
-        AMBIGUOUS_KEY,
-        /** Several validator nodes share one key without {@code shared_key = true}. */
-        KEY_NOT_SHARED,
-        UNKNOWN_MEMBER,
-        /** An even number of members without {@code allow_even = true}. */
-        EVEN_CLUSTER,
-        /** A path is too long for a unix socket. */
-        SOCKET_PATH,
-        /** A key provider of tmkms that raftkms does not support. */
-        UNSUPPORTED_PROVIDER,
-        /** The state hook of tmkms, which raftkms does not support. */
-        STATE_HOOK
-    }
-
     /**
      * One error in a configuration file.
      *
@@ -82,7 +50,20 @@ public sealed interface ConfigurationReading {
      * @param fault the kind of error
      * @param text what is wrong and what would be right, in one line; never a secret, since no key of the file contains one
      */
-    public record Problem(Spot spot, ConfigurationFault fault, String text) {}
+    public record Problem(Spot spot, MessageCode fault, String text) {
+        /**
+         * One failure for each problem of a file, with its place: {@code FILE:LINE:COLUMN: text}. A problem with the file
+         * as a whole already names the file.
+         */
+        public static List<Failure> failures(Path file, List<Problem> problems) {
+            return problems.stream().map(problem -> problem.failure(file)).toList();
+        }
+
+        private Failure failure(Path file) {
+            boolean wholeFile = fault == MessageCode.CONFIGURATION_MISSING || fault == MessageCode.CONFIGURATION_UNREADABLE;
+            return Failure.of(fault, wholeFile ? text : file + ":" + spot + ": " + text);
+        }
+    }
 
     /**
      * Something in a valid configuration file that its author should know.

@@ -1,10 +1,10 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.Section.Entry;
 import io.raftkms.signer.common.config.Section.Key;
 import io.raftkms.signer.common.config.Section.Table;
@@ -52,7 +52,7 @@ public sealed interface KeySettings {
                 keys("ledgertm", LedgerSettings.TABLE, LedgerSettings::read, "A key in a Ledger.");
         static final Key<Object> FORTANIXDSM = Key.unsupported(
                 "fortanixdsm",
-                ConfigurationFault.UNSUPPORTED_PROVIDER,
+                MessageCode.UNSUPPORTED_PROVIDER,
                 "this provider of tmkms is not supported; use the device's PKCS#11 module under [[providers.pkcs11]]");
 
         private static final List<Key<List<Entry<KeySettings>>>> ONE_KEY_EACH =
@@ -366,7 +366,7 @@ public sealed interface KeySettings {
             if (section.has(CLIENT_CERT) != section.has(CLIENT_KEY)) {
                 section.problem(
                         section.has(CLIENT_CERT) ? CLIENT_CERT : CLIENT_KEY,
-                        ConfigurationFault.MISSING_KEY,
+                        MessageCode.CONFIGURATION_MISSING_KEY,
                         "client_cert and client_key need each other");
             }
             return section.ifSound(() -> {
@@ -430,7 +430,7 @@ public sealed interface KeySettings {
 
         static Optional<KeySettings> read(Section section) {
             if (!section.has(LABEL_OF_KEY) && !section.has(ID)) {
-                section.problem(LABEL_OF_KEY, ConfigurationFault.MISSING_KEY, "give the key's label, its id or both");
+                section.problem(LABEL_OF_KEY, MessageCode.CONFIGURATION_MISSING_KEY, "give the key's label, its id or both");
             }
             return section.ifSound(() -> {
                 String derived = Stream.of(

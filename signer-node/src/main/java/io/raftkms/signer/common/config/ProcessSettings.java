@@ -1,6 +1,6 @@
 package io.raftkms.signer.common.config;
 
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.config.Section.Key;
 import io.raftkms.signer.common.config.Section.Table;
 import io.raftkms.signer.common.config.SocketAddressText.SocketPath;
@@ -103,7 +103,7 @@ public final class ProcessSettings {
                     .filter(socket -> !SocketPath.fits(socket))
                     .ifPresent(socket -> section.problem(
                             SOCKET,
-                            ConfigurationFault.SOCKET_PATH,
+                            MessageCode.SOCKET_PATH_TOO_LONG,
                             SocketPath.tooLong(socket)
                                     + "; choose a shorter one, as in [admin] socket = \"/run/raftkms/admin.sock\""));
             return section.ifSound(() -> new AdminSettings(section.value(SOCKET)));
@@ -255,7 +255,7 @@ public final class ProcessSettings {
             if (warn.isPresent() && floor.isPresent() && floor.get() > warn.get()) {
                 section.problem(
                         FLOOR,
-                        ConfigurationFault.CONFLICT,
+                        MessageCode.CONFIGURATION_CONFLICT,
                         "floor_free_mb = " + floor.get() + " is above warn_free_mb = " + warn.get()
                                 + ": the warning would come after the floor");
             }

@@ -1,7 +1,7 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ProcessSettings.HttpSettings;
 import io.raftkms.signer.common.config.ProcessSettings.LogSettings;
 import io.raftkms.signer.common.config.Section.Entry;
@@ -86,19 +86,19 @@ public record RelayConfiguration(
     static Optional<RelayConfiguration> read(Section file) {
         List<Entry<ValidatorSettings>> validators = file.read(VALIDATOR).orElse(List.of());
         if (validators.isEmpty() && file.has(VALIDATOR) && file.isSound(VALIDATOR)) {
-            file.problem(VALIDATOR, ConfigurationFault.MISSING_KEY, "a relay needs at least one validator node");
+            file.problem(VALIDATOR, MessageCode.CONFIGURATION_MISSING_KEY, "a relay needs at least one validator node");
         }
         Set<String> addresses = new HashSet<>();
         for (Entry<ValidatorSettings> entry : validators) {
             if (!addresses.add(entry.value().address().toString())) {
                 entry.section()
-                        .problem(ValidatorSettings.ADDR, ConfigurationFault.CONFLICT, "this node is configured twice");
+                        .problem(ValidatorSettings.ADDR, MessageCode.CONFIGURATION_CONFLICT, "this node is configured twice");
             }
             if (!entry.value().key().map(key -> key.matches("[0-9A-Fa-f]{40}")).orElse(true)) {
                 entry.section()
                         .problem(
                                 ValidatorSettings.KEY,
-                                ConfigurationFault.BAD_VALUE,
+                                MessageCode.CONFIGURATION_BAD_VALUE,
                                 "a relay names a key by its address: the 40 hex digits that cluster status shows");
             }
         }

@@ -1,7 +1,7 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.config.ChainSettings.TmkmsState;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Notice;
 import io.raftkms.signer.common.config.ConfigurationReading.Problem;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
@@ -102,7 +102,7 @@ final class Section {
     }
 
     /** Reports a problem with the key's value, or with its absence. */
-    void problem(Key<?> key, ConfigurationFault fault, String text) {
+    void problem(Key<?> key, MessageCode fault, String text) {
         place(key).problem(fault, text);
     }
 
@@ -134,7 +134,7 @@ final class Section {
             String known = suggestion.isEmpty() ? "; known are " + String.join(", ", table.keyNames()) : suggestion;
             reading.problem(
                     spot(name),
-                    ConfigurationFault.UNKNOWN_KEY,
+                    MessageCode.CONFIGURATION_UNKNOWN_KEY,
                     "unknown key \"" + name + "\" in " + table.heading() + known);
         }
     }
@@ -144,7 +144,7 @@ final class Section {
             if (key.presence() == Key.Presence.REQUIRED) {
                 reading.problem(
                         start,
-                        ConfigurationFault.MISSING_KEY,
+                        MessageCode.CONFIGURATION_MISSING_KEY,
                         table.heading() + " lacks " + key.name() + ": "
                                 + key.type().description());
             }
@@ -189,7 +189,7 @@ final class Section {
             Presence presence,
             Optional<T> byDefault,
             String defaultText,
-            Optional<ConfigurationFault> refusal,
+            Optional<MessageCode> refusal,
             String meaning) {
         enum Presence {
             REQUIRED,
@@ -233,7 +233,7 @@ final class Section {
             return new Key<>(name, type, Presence.UNUSED, Optional.empty(), "", Optional.empty(), meaning);
         }
 
-        static Key<Object> unsupported(String name, ConfigurationFault refusal, String instead) {
+        static Key<Object> unsupported(String name, MessageCode refusal, String instead) {
             return new Key<>(
                     name,
                     ValueTypes.anything(),
@@ -252,7 +252,7 @@ final class Section {
      * @param table heading of the key's table
      */
     record Place(Reading reading, Spot spot, String key, String table) {
-        void problem(ConfigurationFault fault, String text) {
+        void problem(MessageCode fault, String text) {
             reading.problem(spot, fault, key + " in " + table + ": " + text);
         }
 
@@ -262,7 +262,7 @@ final class Section {
         }
 
         /** Reports the problem; there is no value then. */
-        <T> Optional<T> refuse(ConfigurationFault fault, String text) {
+        <T> Optional<T> refuse(MessageCode fault, String text) {
             problem(fault, text);
             return Optional.empty();
         }
@@ -298,7 +298,7 @@ final class Section {
             return file.getParent();
         }
 
-        void problem(Spot spot, ConfigurationFault fault, String text) {
+        void problem(Spot spot, MessageCode fault, String text) {
             problems.add(new Problem(spot, fault, text));
         }
 

@@ -41,26 +41,6 @@ public record SocketAddressText(String host, int port) {
                 && !IPAddress.isValidIPv4(host);
     }
 
-    /**
-     * Why a text has no address that could be used; this ends a sentence about the text.
-     *
-     * @param form what is expected, for people
-     */
-    static String refusal(String text, String form, String example) {
-        String wanted = "is not " + form + ", as in \"" + example + "\"";
-        if (text.chars().anyMatch(Character::isWhitespace)) {
-            return wanted + "; it has a space in it"
-                    + Placeholder.inName(text).map("; "::concat).orElse("");
-        }
-        Matcher numbers =
-                Pattern.compile("(?:.*[/@])?([0-9]+(?:\\.[0-9]*)+)(?::.*)?").matcher(text);
-        return wanted
-                + (numbers.matches() && isMistyped(numbers.group(1))
-                        ? "; " + numbers.group(1) + " is no IP address"
-                        : "")
-                + ValueTypes.pasted(text);
-    }
-
     /** Whether two listeners on one machine would conflict; false if that cannot be decided by the text alone. */
     boolean overlaps(SocketAddressText other) {
         boolean sameFamily = host.indexOf(':') >= 0 == other.host.indexOf(':') >= 0;

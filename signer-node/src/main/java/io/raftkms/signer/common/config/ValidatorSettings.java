@@ -1,8 +1,8 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.Section.Key;
 import io.raftkms.signer.common.config.Section.Place;
 import io.raftkms.signer.common.config.Section.Table;
@@ -15,6 +15,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import io.raftkms.signer.member.signing.LinkSettings;
+import io.raftkms.signer.common.key.IdentityKeyFile;
+import io.raftkms.signer.common.key.KeyFaultException;
+import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.secretconnection.IdentityKey;
 
 /**
  * One validator node, {@code [[validator]]}, as in tmkms.toml.
@@ -91,15 +97,51 @@ public record ValidatorSettings(
         Optional<ValidatorAddress> address =
                 ValidatorAddress.parse(text, place.reading().home());
         if (address.isEmpty()) {
-            place.problem(ConfigurationFault.BAD_VALUE, ValueTypes.quoted(text) + " " + ValidatorAddress.refusal(text));
+            place.problem(MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " " + ValidatorSettings.addressRefusal(text));
         } else if (address.get() instanceof ValidatorAddress.Unix unix && !SocketPath.fits(unix.path())) {
-            place.problem(ConfigurationFault.SOCKET_PATH, SocketPath.tooLong(unix.path()));
+            place.problem(MessageCode.SOCKET_PATH_TOO_LONG, SocketPath.tooLong(unix.path()));
         } else if (address.get() instanceof ValidatorAddress.Unix) {
             Placeholder.reportInPath(text.substring("unix://".length()), place);
         } else {
             Placeholder.reportInName(text, place);
         }
         return address;
+    }
+
+    /**
+     * The link to this node.
+     *
+     * @throws KeyFaultException if its identity key cannot be read
+     */
+    public LinkSettings link(IdentityKeyFile identities, LinkMode mode, boolean rawBytes) throws KeyFaultException {
+        Optional<IdentityKey> identity = Optional.empty();
+        if (address instanceof ValidatorAddress.Tcp) {
+            try (SecretSeed seed = address.isNoise() ? identities.readShared(secretKey) : identities.read(secretKey)) {
+                identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
+            }
+        }
+        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes);
+    }
+
+    /** Why {@link ValidatorAddress#parse} does not accept a text as an address; this ends a sentence about the text. */
+    public static String addressRefusal(String text) {
+        if (text.startsWith(ValidatorAddress.NOISE)) {
+            int at = text.indexOf('@');
+            if (at >= 0 && ValidatorAddress.readNoisePin(text.substring(ValidatorAddress.NOISE.length(), at)).isPresent()) {
+                return ValueTypes.addressRefusal(
+                        text, ValidatorAddress.NOISE + "id@host:port", ValidatorAddress.NOISE + "12D3KooW...@10.0.0.5:26658");
+            }
+            return "lacks the node's id in noise://id@host:port. Give what \"cometbft show-node-id --libp2p\" prints"
+                    + " on the node (12D3KooW and 44 more characters; its node_key.json must be Ed25519), or the 40"
+                    + " hex digits of \"P2P Node ID\" in its log";
+        }
+        Matcher scheme =
+                Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);
+        if (!scheme.matches() || List.of("tcp://", "unix://").contains(scheme.group(1))) {
+            return ValueTypes.addressRefusal(text, ValidatorAddress.FORM, "tcp://10.0.0.5:26658");
+        }
+        return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp://,"
+                + " noise:// or unix:// (priv_validator_laddr), and give that address as " + ValidatorAddress.FORM;
     }
 
     /** The same, with the key's own name for the key. */
@@ -172,27 +214,6 @@ public record ValidatorSettings(
             return false;
         }
 
-        /** Why {@link #parse} does not accept a text as an address; this ends a sentence about the text. */
-        static String refusal(String text) {
-            if (text.startsWith(NOISE)) {
-                int at = text.indexOf('@');
-                if (at >= 0 && readNoisePin(text.substring(NOISE.length(), at)).isPresent()) {
-                    return SocketAddressText.refusal(
-                            text, NOISE + "id@host:port", NOISE + "12D3KooW...@10.0.0.5:26658");
-                }
-                return "lacks the node's id in noise://id@host:port. Give what \"cometbft show-node-id --libp2p\" prints"
-                        + " on the node (12D3KooW and 44 more characters; its node_key.json must be Ed25519), or the 40"
-                        + " hex digits of \"P2P Node ID\" in its log";
-            }
-            Matcher scheme =
-                    Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);
-            if (!scheme.matches() || List.of("tcp://", "unix://").contains(scheme.group(1))) {
-                return SocketAddressText.refusal(text, FORM, "tcp://10.0.0.5:26658");
-            }
-            return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp://,"
-                    + " noise:// or unix:// (priv_validator_laddr), and give that address as " + FORM;
-        }
-
         /**
          * Reads an address. Without a scheme it is a TCP address, as in the node's own configuration.
          *
@@ -229,7 +250,7 @@ public record ValidatorSettings(
         }
 
         /** A node id is a hash of the key in the peer id, so either pins that key. */
-        private static Optional<NodeId> readNoisePin(String text) {
+        static Optional<NodeId> readNoisePin(String text) {
             return text.matches("[0-9A-Fa-f]{40}")
                     ? Optional.of(NodeId.parse(text))
                     : PeerId.parse(text).map(PeerId::nodeId);

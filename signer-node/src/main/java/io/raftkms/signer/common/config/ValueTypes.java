@@ -1,10 +1,10 @@
 package io.raftkms.signer.common.config;
 
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.BAD_VALUE;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.OUT_OF_RANGE;
-import static io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault.WRONG_TYPE;
+import io.raftkms.signer.common.message.MessageCode;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_BAD_VALUE;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_OUT_OF_RANGE;
+import static io.raftkms.signer.common.message.MessageCode.CONFIGURATION_WRONG_TYPE;
 
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Spot;
 import io.raftkms.signer.common.config.Section.Entry;
 import io.raftkms.signer.common.config.Section.Key;
@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.tomlj.TomlArray;
 import org.tomlj.TomlTable;
+import java.util.regex.Matcher;
 
 /** The value types that tables use. */
 final class ValueTypes {
@@ -56,8 +57,8 @@ final class ValueTypes {
                         description,
                         (text, place) -> SocketAddressText.parse(text)
                                 .or(() -> place.refuse(
-                                        ConfigurationFault.BAD_VALUE,
-                                        quoted(text) + " " + SocketAddressText.refusal(text, "host:port", example))),
+                                        MessageCode.CONFIGURATION_BAD_VALUE,
+                                        quoted(text) + " " + addressRefusal(text, "host:port", example))),
                         address -> quoted(address.toString()))
                 .reporting(Placeholder::reportInName);
     }
@@ -79,7 +80,7 @@ final class ValueTypes {
                 "a whole number without quotes, " + range,
                 "whole number, " + range,
                 (number, place) -> number < min || number > max
-                        ? place.refuse(OUT_OF_RANGE, number + " is not in the range " + range)
+                        ? place.refuse(CONFIGURATION_OUT_OF_RANGE, number + " is not in the range " + range)
                         : Optional.of(number.intValue()),
                 String::valueOf);
     }
@@ -90,7 +91,7 @@ final class ValueTypes {
                 "whole number in quotes, at least 1",
                 (value, place) -> value instanceof Long number
                         ? place.refuse(
-                                WRONG_TYPE, "a height is written in quotes: " + place.key() + " = \"" + number + "\"")
+                                CONFIGURATION_WRONG_TYPE, "a height is written in quotes: " + place.key() + " = \"" + number + "\"")
                         : typed(String.class, "a whole number in quotes", value, place)
                                 .flatMap(text -> height(text, place)),
                 height -> '"' + height.toString() + '"');
@@ -98,13 +99,13 @@ final class ValueTypes {
 
     private static Optional<Long> height(String text, Place place) {
         if (!text.matches("[0-9]{1,19}")) {
-            return place.refuse(BAD_VALUE, quoted(text) + " is not a whole number");
+            return place.refuse(CONFIGURATION_BAD_VALUE, quoted(text) + " is not a whole number");
         }
         // A number of 19 digits can exceed 64 bits.
         BigInteger height = new BigInteger(text);
         return height.signum() > 0 && height.bitLength() < Long.SIZE
                 ? Optional.of(height.longValue())
-                : place.refuse(OUT_OF_RANGE, text + " is not a height: 1 to " + Long.MAX_VALUE);
+                : place.refuse(CONFIGURATION_OUT_OF_RANGE, text + " is not a height: 1 to " + Long.MAX_VALUE);
     }
 
     /** Any text up to a maximum length. */
@@ -120,7 +121,7 @@ final class ValueTypes {
                 "text in quotes: " + description,
                 description,
                 (text, place) -> text.length() > max
-                        ? place.refuse(BAD_VALUE, "has " + text.length() + " characters, more than " + max)
+                        ? place.refuse(CONFIGURATION_BAD_VALUE, "has " + text.length() + " characters, more than " + max)
                         : Optional.of(text),
                 text -> "\"...\"");
     }
@@ -134,7 +135,7 @@ final class ValueTypes {
                 description,
                 (text, place) -> pattern.matcher(text).matches()
                         ? Optional.of(text)
-                        : place.refuse(BAD_VALUE, quoted(text) + " is not " + description + pasted(text)),
+                        : place.refuse(CONFIGURATION_BAD_VALUE, quoted(text) + " is not " + description + pasted(text)),
                 ValueTypes::quoted);
     }
 
@@ -150,7 +151,7 @@ final class ValueTypes {
                 (text, place) -> names.contains(text)
                         ? Optional.of(type.getEnumConstants()[names.indexOf(text)])
                         : place.refuse(
-                                BAD_VALUE,
+                                CONFIGURATION_BAD_VALUE,
                                 quoted(text) + " is not one of " + list + Suggestion.sentence(text, names)
                                         + pasted(text)),
                 constant -> quoted(word(constant)));
@@ -179,7 +180,7 @@ final class ValueTypes {
                             try {
                                 return Optional.of(Path.of(text));
                             } catch (InvalidPathException e) {
-                                return place.refuse(BAD_VALUE, "not a valid path on this system: " + e.getReason());
+                                return place.refuse(CONFIGURATION_BAD_VALUE, "not a valid path on this system: " + e.getReason());
                             }
                         },
                         Path::toString)
@@ -192,7 +193,7 @@ final class ValueTypes {
         return path.then(
                 path.description(),
                 (file, place) -> file.getFileName() == null
-                        ? place.refuse(BAD_VALUE, file + " is a directory; name a file in it")
+                        ? place.refuse(CONFIGURATION_BAD_VALUE, file + " is a directory; name a file in it")
                         : Optional.of(file),
                 path.show());
     }
@@ -206,7 +207,7 @@ final class ValueTypes {
                 (array, place) -> {
                     if (array.size() < min || array.size() > max) {
                         return place.refuse(
-                                OUT_OF_RANGE, array.size() + " elements; " + min + " to " + max + " are allowed");
+                                CONFIGURATION_OUT_OF_RANGE, array.size() + " elements; " + min + " to " + max + " are allowed");
                     }
                     List<T> values = new ArrayList<>();
                     for (int i = 0; i < array.size(); i++) {
@@ -250,7 +251,7 @@ final class ValueTypes {
         return new ValueType<>(
                 "tables",
                 (value, place) -> value instanceof TomlTable
-                        ? place.refuse(WRONG_TYPE, "write the heading with two brackets: " + table.heading())
+                        ? place.refuse(CONFIGURATION_WRONG_TYPE, "write the heading with two brackets: " + table.heading())
                         : typed(TomlArray.class, "tables, each under " + table.heading(), value, place)
                                 .map(array -> entries(table, read, array, place)),
                 String::valueOf);
@@ -275,7 +276,7 @@ final class ValueTypes {
         if (type.isInstance(value)) {
             return Optional.of(type.cast(value));
         }
-        return place.refuse(WRONG_TYPE, "is " + kind(value) + "; expected " + wanted);
+        return place.refuse(CONFIGURATION_WRONG_TYPE, "is " + kind(value) + "; expected " + wanted);
     }
 
     private static String kind(Object value) {
@@ -300,6 +301,26 @@ final class ValueTypes {
                 .map(character -> "; it has " + character)
                 .or(() -> Placeholder.inName(text).map(sentence -> "; " + sentence))
                 .orElse("");
+    }
+
+    /**
+     * Why a text has no address that could be used; this ends a sentence about the text.
+     *
+     * @param form what is expected, for people
+     */
+    static String addressRefusal(String text, String form, String example) {
+        String wanted = "is not " + form + ", as in \"" + example + "\"";
+        if (text.chars().anyMatch(Character::isWhitespace)) {
+            return wanted + "; it has a space in it"
+                    + Placeholder.inName(text).map("; "::concat).orElse("");
+        }
+        Matcher numbers =
+                Pattern.compile("(?:.*[/@])?([0-9]+(?:\\.[0-9]*)+)(?::.*)?").matcher(text);
+        return wanted
+                + (numbers.matches() && SocketAddressText.isMistyped(numbers.group(1))
+                        ? "; " + numbers.group(1) + " is no IP address"
+                        : "")
+                + pasted(text);
     }
 
     /** The text as it would be written in the file; long text is cut. */
@@ -372,7 +393,7 @@ final class ValueTypes {
                 // Reported like any other text that is no such address.
             }
             return place.refuse(
-                    BAD_VALUE,
+                    CONFIGURATION_BAD_VALUE,
                     "is not an address as \"http://127.0.0.1:26657\"; https is possible, user names and queries are not"
                             + (text.chars().anyMatch(Character::isWhitespace) ? "; it has a space in it" : "")
                             + ValueTypes.pasted(text));
@@ -394,7 +415,7 @@ final class ValueTypes {
         static void requireSafe(Section section, Key<URI> key, String otherwise) {
             section.read(key)
                     .filter(server -> !isSafe(server))
-                    .ifPresent(server -> section.problem(key, BAD_VALUE, "needs https: " + otherwise));
+                    .ifPresent(server -> section.problem(key, CONFIGURATION_BAD_VALUE, "needs https: " + otherwise));
         }
 
         private static boolean isHttp(URI address) {

@@ -1,7 +1,7 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.signer.common.config.ConfigurationListing.TomlText;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.KeySettings.DeviceSettings;
 import io.raftkms.signer.common.config.KeySettings.KeyUse;
 import io.raftkms.signer.common.config.KeySettings.SoftsignSettings;
@@ -194,7 +194,7 @@ public record YubiHsmSettings(
         try {
             return Optional.of(URI.create(http));
         } catch (IllegalArgumentException e) {
-            return place.refuse(ConfigurationFault.BAD_VALUE, ValueTypes.quoted(text) + " is no address");
+            return place.refuse(MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " is no address");
         }
     }
 
@@ -212,7 +212,7 @@ public record YubiHsmSettings(
 
     private static Optional<Auth> readAuth(Section section) {
         if (section.has(PASSWORD_FILE) == section.has(PASSWORD)) {
-            section.problem(PASSWORD_FILE, ConfigurationFault.MISSING_KEY, "give either password_file or password");
+            section.problem(PASSWORD_FILE, MessageCode.CONFIGURATION_MISSING_KEY, "give either password_file or password");
         } else if (section.has(PASSWORD)) {
             section.notice(
                     PASSWORD,

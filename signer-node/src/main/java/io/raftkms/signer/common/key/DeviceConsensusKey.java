@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.PlainCause;
@@ -7,7 +8,6 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.key.ConsensusKey.KeyTraits;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,14 +91,14 @@ public final class DeviceConsensusKey implements ConsensusKey {
             String reason = reason(e.getCause(), limit);
             if (known.isEmpty()) {
                 end(thread, device);
-                throw new KeyFaultException(KeyFault.DEVICE_FAILED, "key " + name + ": " + reason);
+                throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, "key " + name + ": " + reason);
             }
             LOG.error("key {} cannot sign yet: {}", name, reason);
             return new DeviceConsensusKey(name, device, known.get(), thread, false);
         }
         if (expected.isPresent() && !expected.get().equals(found)) {
             end(thread, device);
-            throw new KeyFaultException(KeyFault.DEVICE_FAILED, otherKey(name, found, expected.get()));
+            throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, otherKey(name, found, expected.get()));
         }
         notes.keepPublicKey(name, found);
         return new DeviceConsensusKey(name, device, found, thread, true);

@@ -33,7 +33,7 @@ public final class IdentityKeyFile {
             return files.read(file, FileKind.IDENTITY_KEY, IdentityKeyText::parse);
         } catch (KeyFaultException e) {
             throw switch (e.fault()) {
-                case KEY_FILE_MISSING, KEY_FILE_DAMAGED, KEY_TYPE_UNSUPPORTED ->
+                case KEY_MISSING, KEY_DAMAGED, KEY_TYPE_UNSUPPORTED ->
                     new KeyFaultException(
                             e.fault(),
                             e.getMessage() + ". A node on noise:// admits one identity key, which all members share",
@@ -57,13 +57,13 @@ public final class IdentityKeyFile {
     private static KeyFaultException withItsOwnRemedy(Path file, KeyFaultException e) {
         String command = "raftkms softsign keygen " + file;
         return switch (e.fault()) {
-            case KEY_FILE_MISSING ->
+            case KEY_MISSING ->
                 new KeyFaultException(
                         e.fault(),
                         e.getMessage() + ". It identifies this member to validator nodes. To create one, run: "
                                 + command,
                         "Run that command, or correct secret_key in [[validator]].");
-            case KEY_FILE_DAMAGED, KEY_TYPE_UNSUPPORTED ->
+            case KEY_DAMAGED, KEY_TYPE_UNSUPPORTED ->
                 new KeyFaultException(
                         e.fault(),
                         e.getMessage(),

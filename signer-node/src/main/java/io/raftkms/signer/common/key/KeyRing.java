@@ -1,9 +1,9 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.common.config.KeySettings;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -49,7 +49,7 @@ public final class KeyRing implements AutoCloseable {
         if (key != null && key.share().isPresent() != (opened instanceof ThresholdKey)) {
             opened.close();
             throw new KeyFaultException(
-                    KeyFault.KEY_DUPLICATE,
+                    MessageCode.CONFIGURATION_CONFLICT,
                     "this member has both the whole key " + ConsensusAddress.of(publicKey) + " and a share of it");
         }
         if (key == null) {
@@ -68,7 +68,7 @@ public final class KeyRing implements AutoCloseable {
         for (Place place : places) {
             if (place.chainId.equals(chainId) && place.key.publicKey().equals(publicKey)) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_DUPLICATE,
+                        MessageCode.CONFIGURATION_CONFLICT,
                         "chain " + chainId + " has the key of address " + ConsensusAddress.of(publicKey) + " twice: in "
                                 + place.name + " and " + name);
             }
@@ -100,12 +100,12 @@ public final class KeyRing implements AutoCloseable {
         List<Place> found = placesOf(chainId);
         if (found.size() > 1) {
             throw new KeyFaultException(
-                    KeyFault.KEY_AMBIGUOUS,
+                    MessageCode.CONFIGURATION_AMBIGUOUS_KEY,
                     "chain " + chainId + " has " + found.size() + " keys (" + names(found)
                             + "): choose with key = \"NAME\"");
         }
         if (found.isEmpty()) {
-            throw new KeyFaultException(KeyFault.KEY_NOT_CONFIGURED, "chain " + chainId + " has no key");
+            throw new KeyFaultException(MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key");
         }
         return found.get(0).key;
     }
@@ -124,7 +124,7 @@ public final class KeyRing implements AutoCloseable {
         }
         String others = found.isEmpty() ? "it has none" : "it has " + names(found);
         throw new KeyFaultException(
-                KeyFault.KEY_NOT_CONFIGURED, "chain " + chainId + " has no key " + name + "; " + others);
+                MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key " + name + "; " + others);
     }
 
     @Override

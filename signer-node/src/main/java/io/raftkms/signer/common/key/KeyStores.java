@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
@@ -13,13 +14,14 @@ import io.raftkms.signer.common.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.common.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.common.config.KeySettings.VaultSettings;
 import io.raftkms.signer.common.config.YubiHsmSettings;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.cloud.AwsKmsDevice;
 import io.raftkms.signer.common.key.cloud.GcpKmsDevice;
 import io.raftkms.signer.common.key.pkcs11.Pkcs11Device;
 import io.raftkms.signer.common.key.vault.VaultDevice;
 import io.raftkms.signer.common.key.yubihsm.YubiHsmDevice;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.ServiceLoader;
 
 /** Opens keys in files and devices. */
 public final class KeyStores {
@@ -70,7 +72,7 @@ public final class KeyStores {
         }
         seed.destroy();
         throw new KeyFaultException(
-                KeyFault.KEY_FILE_DAMAGED,
+                MessageCode.KEY_DAMAGED,
                 file.path() + " has the key of address " + ConsensusAddress.of(found) + ", not that of public_key, "
                         + ConsensusAddress.of(file.publicKey().get()),
                 "Copy the right key file again, or correct public_key.");
@@ -97,22 +99,16 @@ public final class KeyStores {
         return DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);
     }
 
-    private KeyDevice device(DeviceSettings settings) {
-        if (settings instanceof YubiHsmSettings yubiHsm) {
-            return new YubiHsmDevice(yubiHsm, secrets);
+    private KeyDevice device(DeviceSettings settings) throws KeyFaultException {
+        for (DeviceProvider provider : ServiceLoader.load(DeviceProvider.class, KeyStores.class.getClassLoader())) {
+            Optional<KeyDevice> device = provider.device(settings, secrets, notes);
+            if (device.isPresent()) {
+                return device.get();
+            }
         }
-        if (settings instanceof VaultSettings vault) {
-            return new VaultDevice(vault, secrets);
-        }
-        if (settings instanceof Pkcs11Settings pkcs11) {
-            return new Pkcs11Device(pkcs11, secrets, notes);
-        }
-        if (settings instanceof AwsKmsSettings aws) {
-            return new AwsKmsDevice(aws);
-        }
-        if (settings instanceof GcpKmsSettings google) {
-            return new GcpKmsDevice(google, secrets);
-        }
-        return new LedgerDevice((LedgerSettings) settings);
+        throw new KeyFaultException(
+                MessageCode.UNSUPPORTED_PROVIDER,
+                "key " + settings.name() + ": this program was built without the module for its provider",
+                "Use a released program, which has all providers.");
     }
 }

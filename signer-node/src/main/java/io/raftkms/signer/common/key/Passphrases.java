@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.EncryptedKeyFile;
@@ -9,7 +10,6 @@ import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareFile.Lock;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SoftsignKeyFile.KeyOpener;
 import java.io.Console;
 import java.nio.file.Path;
@@ -63,7 +63,7 @@ public final class Passphrases implements KeyOpener, ShareKeyFile.Unlocker {
         try {
             return open(file, key, read(stored.get()));
         } catch (KeyFaultException e) {
-            if (e.fault() != KeyFault.PASSPHRASE_WRONG) {
+            if (e.fault() != MessageCode.KEY_PASSPHRASE_WRONG) {
                 throw e;
             }
             return openAsOpenSsl(file, key, stored.get()).orElseThrow(() -> e);
@@ -108,7 +108,7 @@ public final class Passphrases implements KeyOpener, ShareKeyFile.Unlocker {
     private Passphrase typed(Path file) throws KeyFaultException {
         return prompt.ask("Passphrase of " + file)
                 .orElseThrow(() -> new KeyFaultException(
-                        KeyFault.PASSPHRASE_MISSING,
+                        MessageCode.KEY_PASSPHRASE_MISSING,
                         file + " is encrypted, and there is neither a passphrase_file nor a systemd credential "
                                 + credentialOf(file) + ", nor was a passphrase typed"));
     }
@@ -123,7 +123,7 @@ public final class Passphrases implements KeyOpener, ShareKeyFile.Unlocker {
         try {
             return secrets.readUnchecked(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile);
         } catch (KeyFaultException e) {
-            throw new KeyFaultException(KeyFault.PASSPHRASE_MISSING, e.getMessage());
+            throw new KeyFaultException(MessageCode.KEY_PASSPHRASE_MISSING, e.getMessage());
         }
     }
 

@@ -1,12 +1,12 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.memory.DurableFiles;
 import io.raftkms.consensus.memory.DurableFiles.FileOwner;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -104,7 +104,7 @@ public final class SecretFile {
     public void requirePrivate(Path file) throws KeyFaultException {
         Optional<String> exposure = Files.isRegularFile(file) ? accessProblem(file) : Optional.empty();
         if (exposure.isPresent()) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_PERMISSIONS, exposure.get());
+            throw new KeyFaultException(MessageCode.KEY_PERMISSIONS, exposure.get());
         }
     }
 
@@ -187,7 +187,7 @@ public final class SecretFile {
             writeWhole(channel, target, content);
         } catch (FileAlreadyExistsException e) {
             throw new KeyFaultException(
-                    KeyFault.KEY_FILE_EXISTS, file + " already exists, and a key is never overwritten");
+                    MessageCode.FILE_EXISTS, file + " already exists, and a key is never overwritten");
         } catch (IOException | UnsupportedOperationException e) {
             throw notWritten(file, e);
         }
@@ -224,7 +224,7 @@ public final class SecretFile {
             }
             if (!target.hasRemaining()) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_DAMAGED,
+                        MessageCode.KEY_DAMAGED,
                         file + " has more than " + kind.maxBytes() + " bytes, too many for a " + kind);
             }
             return Arrays.copyOf(buffer, target.position());
@@ -237,25 +237,25 @@ public final class SecretFile {
 
     private static void requireRegular(Path file) throws KeyFaultException {
         if (Files.notExists(file)) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_MISSING, file + " does not exist");
+            throw new KeyFaultException(MessageCode.KEY_MISSING, file + " does not exist");
         }
         if (Files.isDirectory(file)) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_UNREADABLE, file + " is a directory, not a file");
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " is a directory, not a file");
         }
         if (!Files.isRegularFile(file)) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_UNREADABLE, file + " is not a readable regular file");
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " is not a readable regular file");
         }
     }
 
     private static KeyFaultException unreadable(Path file, IOException e) {
         if (e instanceof NoSuchFileException) {
-            return new KeyFaultException(KeyFault.KEY_FILE_MISSING, file + " does not exist");
+            return new KeyFaultException(MessageCode.KEY_MISSING, file + " does not exist");
         }
-        return new KeyFaultException(KeyFault.KEY_FILE_UNREADABLE, file + " cannot be read: " + reason(e));
+        return new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " cannot be read: " + reason(e));
     }
 
     private static KeyFaultException notWritten(Path file, Exception e) {
-        return new KeyFaultException(KeyFault.KEY_FILE_NOT_WRITTEN, file + " cannot be written: " + reason(e));
+        return new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, file + " cannot be written: " + reason(e));
     }
 
     private static String reason(Exception e) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.memory.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
@@ -7,7 +8,6 @@ import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareFile.Lock;
 import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -99,14 +99,14 @@ public final class ShareKeyFile {
     public synchronized void store(List<KeyShare> next, SecureRandom random) throws KeyFaultException {
         if (!files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(content)) {
             throw new KeyFaultException(
-                    KeyFault.KEY_FILE_NOT_WRITTEN,
+                    MessageCode.FILE_NOT_WRITTEN,
                     path + " has changed since the member read it; run raftkms reload on that member first");
         }
         ShareFile written = ShareFile.of(publicKey(), threshold(), next, lock, random);
         try {
             replace(path, written);
         } catch (IOException e) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_NOT_WRITTEN, path + " cannot be replaced: " + e.getMessage());
+            throw new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, path + " cannot be replaced: " + e.getMessage());
         }
         content = written;
         shares = List.copyOf(next);

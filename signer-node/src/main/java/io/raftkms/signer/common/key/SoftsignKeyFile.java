@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
@@ -8,7 +9,6 @@ import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
 import io.raftkms.protocol.files.KeyFiles.SoftsignKey;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -110,7 +110,7 @@ public final class SoftsignKeyFile {
             throws KeyFaultException {
         if (seed.type() != KeyType.ED25519) {
             throw new KeyFaultException(
-                    KeyFault.KEY_TYPE_UNSUPPORTED,
+                    MessageCode.KEY_TYPE_UNSUPPORTED,
                     "only Ed25519 keys can be encrypted, and this is a " + seed.type() + " key; nothing was written",
                     "Use the priv_validator_key.json as it is, with key_format = \"json\" and mode 600.");
         }

@@ -50,27 +50,9 @@ public final class CommandException extends RuntimeException {
             return new Failure(code, detail, Optional.empty());
         }
 
-        public static Failure of(KeyFaultException fault) {
-            return new Failure(MessageCode.of(fault.fault()), fault.getMessage(), fault.toDo());
-        }
-
         public static Failure of(MessageCode code, String detail, String toDo) {
             return new Failure(code, detail, Optional.of(toDo));
         }
 
-        /**
-         * One failure for each problem of a configuration file, with its place: {@code FILE:LINE:COLUMN: text}. A problem
-         * with the file as a whole already names the file.
-         */
-        public static List<Failure> of(Path file, List<Problem> problems) {
-            return problems.stream()
-                    .map(problem -> of(
-                            MessageCode.of(problem.fault()),
-                            switch (problem.fault()) {
-                                case FILE_MISSING, FILE_UNREADABLE -> problem.text();
-                                default -> file + ":" + problem.spot() + ": " + problem.text();
-                            }))
-                    .toList();
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.raftkms.signer.common.message;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.signer.common.key.KeyFaultException;
 import io.raftkms.signer.common.message.CommandException.Failure;
@@ -41,10 +41,10 @@ public final class FailureText {
             return expected.failures();
         }
         if (failure instanceof MemberFaultException fault) {
-            return List.of(Failure.of(MessageCode.of(fault.fault()), fault.getMessage()));
+            return List.of(Failure.of(fault.fault(), fault.getMessage()));
         }
         if (failure instanceof KeyFaultException key) {
-            return List.of(Failure.of(key));
+            return List.of(key.failure());
         }
         if (failure instanceof OutOfMemoryError) {
             return List.of(Failure.of(MessageCode.OUT_OF_MEMORY, String.valueOf(failure.getMessage())));

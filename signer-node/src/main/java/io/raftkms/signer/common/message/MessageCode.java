@@ -1,13 +1,10 @@
 package io.raftkms.signer.common.message;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.util.Locale;
 
 /**
- * Every message with which raftkms ends or refuses something. A code never changes its meaning, and a retired code is
- * not used again. docs/messages.md is generated from here. RK-1nnn: mend the configuration or the environment. RK-2nnn:
+ * Every message with which raftkms exits or refuses something. A code never changes its meaning, and a retired code is
+ * not used again. docs/messages.md is generated from here. RK-1nnn: fix the configuration or the environment. RK-2nnn:
  * refused for safety. RK-3nnn: fail-stop, or not now.
  */
 public enum MessageCode {
@@ -122,8 +119,8 @@ public enum MessageCode {
             1017,
             ExitCode.CONFIGURATION,
             "Key provider not supported",
-            "raftkms does not support the tmkms provider fortanixdsm.",
-            "Use the device's PKCS#11 module under [[providers.pkcs11]], or keep that key in tmkms."),
+            "raftkms does not support the tmkms provider fortanixdsm, or this program was built without the cloud module.",
+            "For fortanixdsm, use the device's PKCS#11 module under [[providers.pkcs11]], or keep that key in tmkms. For a cloud KMS, use a released program."),
     STATE_HOOK_UNSUPPORTED(
             1018,
             ExitCode.CONFIGURATION,
@@ -1171,104 +1168,6 @@ public enum MessageCode {
     /** What to do about it. */
     public String toDo() {
         return toDo;
-    }
-
-    /** The message of a fault of the consensus module. */
-    public static MessageCode of(Fault fault) {
-        return switch (fault) {
-            case DATA_DIRECTORY_LOCKED -> DATA_DIRECTORY_IN_USE;
-            case DATA_DIRECTORY_UNUSABLE -> DATA_DIRECTORY_UNUSABLE;
-            case IDENTITY_MISSING -> IDENTITY_MISSING;
-            case IDENTITY_DAMAGED -> IDENTITY_DAMAGED;
-            case IDENTITY_MISMATCH -> IDENTITY_MISMATCH;
-            case FORMAT_UNKNOWN -> FORMAT_VERSION_UNKNOWN;
-            case RUN_RECORD_MISSING -> RUN_RECORD_MISSING;
-            case RUN_RECORD_DAMAGED -> RUN_RECORD_DAMAGED;
-            case RAFT_DATA_LOST -> RAFT_LOG_LOST;
-            case RAFT_DATA_FOREIGN -> RAFT_DATA_FOREIGN;
-            case RAFT_LOG_DAMAGED -> RAFT_LOG_DAMAGED;
-            case RAFT_LOG_TORN -> RAFT_LOG_TORN;
-            case RAFT_SNAPSHOT_DAMAGED -> SNAPSHOT_DAMAGED;
-            case RAFT_GROUP_FILE_DAMAGED -> RAFT_GROUP_FILE_DAMAGED;
-            case VOTE_FILE_DAMAGED -> VOTE_FILE_DAMAGED;
-            case VOTE_FILE_OLD -> VOTE_FILE_OLD;
-            case WATERMARK_MISSING -> WATERMARK_MISSING;
-            case WATERMARK_DAMAGED -> WATERMARK_DAMAGED;
-            case WATERMARK_REGRESSION -> WATERMARK_REGRESSION;
-            case WATERMARK_AHEAD -> WATERMARK_AHEAD;
-            case PEERS_FILE_MISSING -> PEERS_FILE_MISSING;
-            case PEERS_FILE_DAMAGED -> PEERS_FILE_DAMAGED;
-            case HELLO_NOT_A_MEMBER -> HELLO_NOT_A_MEMBER;
-            case HELLO_BEGUN_ANEW -> HELLO_BEGUN_ANEW;
-            case HELLO_STATE_OLD -> HELLO_STATE_OLD;
-            case HELLO_START_SUPERSEDED -> HELLO_START_SUPERSEDED;
-            case HELLO_RUNS_TWICE -> HELLO_RUNS_TWICE;
-            case DISK_READ_FAILED -> DISK_READ_FAILED;
-            case TLS_MATERIAL_MISSING -> TLS_MISSING;
-            case TLS_MATERIAL_INVALID -> TLS_INVALID;
-            case TLS_CERTIFICATE_EXPIRED -> TLS_EXPIRED;
-            case TLS_CERTIFICATE_NOT_YET_VALID -> TLS_NOT_YET_VALID;
-            case TLS_CERTIFICATE_REVOKED -> TLS_REVOKED;
-            case TLS_IDENTITY_MISMATCH -> TLS_MISMATCH;
-            case PORT_IN_USE -> PORT_IN_USE;
-            case ADDRESS_UNUSABLE -> ADDRESS_UNUSABLE;
-            case EVEN_CLUSTER -> EVEN_CLUSTER;
-            case GROUP_INVALID -> GROUP_INVALID;
-            case RATIS_SETTING_UNSAFE -> SETTING_UNSAFE;
-            case DISK_WRITE_FAILED -> DISK_WRITE_FAILED;
-            case DATA_DIRECTORY_GONE -> DATA_DIRECTORY_GONE;
-            case FILE_LIMIT -> FILE_LIMIT;
-            case MEMBER_REMOVED -> MEMBER_REMOVED;
-            case ENTRY_UNKNOWN -> ENTRY_UNKNOWN;
-            case APPLY_FAILED -> APPLY_FAILED;
-            case RAFT_CLOSED -> RAFT_CLOSED;
-            case RAFT_WORKER_DEAD -> RAFT_WORKER_DEAD;
-            case RAFT_START_FAILED -> RAFT_START_FAILED;
-        };
-    }
-
-    /** The message of what can be wrong with a key. */
-    public static MessageCode of(KeyFault fault) {
-        return switch (fault) {
-            case KEY_FILE_MISSING -> KEY_MISSING;
-            case KEY_FILE_UNREADABLE -> FILE_UNREADABLE;
-            case KEY_FILE_PERMISSIONS -> KEY_PERMISSIONS;
-            case KEY_FILE_DAMAGED -> KEY_DAMAGED;
-            case KEY_TYPE_UNSUPPORTED -> KEY_TYPE_UNSUPPORTED;
-            case KEY_OTHER_KIND -> KEY_OTHER_KIND;
-            case PASSPHRASE_MISSING -> KEY_PASSPHRASE_MISSING;
-            case PASSPHRASE_WRONG -> KEY_PASSPHRASE_WRONG;
-            case DEVICE_FAILED -> KEY_DEVICE_FAILED;
-            case KEY_FILE_EXISTS -> FILE_EXISTS;
-            case KEY_FILE_NOT_WRITTEN -> FILE_NOT_WRITTEN;
-            case KEY_NOT_CONFIGURED -> CONFIGURATION_NO_KEY;
-            case KEY_AMBIGUOUS -> CONFIGURATION_AMBIGUOUS_KEY;
-            case KEY_DUPLICATE -> CONFIGURATION_CONFLICT;
-        };
-    }
-
-    /** The message of an error in a configuration file. */
-    public static MessageCode of(ConfigurationFault fault) {
-        return switch (fault) {
-            case FILE_MISSING -> CONFIGURATION_MISSING;
-            case FILE_UNREADABLE -> CONFIGURATION_UNREADABLE;
-            case SYNTAX -> CONFIGURATION_SYNTAX;
-            case UNKNOWN_KEY -> CONFIGURATION_UNKNOWN_KEY;
-            case MISSING_KEY -> CONFIGURATION_MISSING_KEY;
-            case WRONG_TYPE -> CONFIGURATION_WRONG_TYPE;
-            case OUT_OF_RANGE -> CONFIGURATION_OUT_OF_RANGE;
-            case BAD_VALUE -> CONFIGURATION_BAD_VALUE;
-            case CONFLICT -> CONFIGURATION_CONFLICT;
-            case UNKNOWN_CHAIN -> CONFIGURATION_UNKNOWN_CHAIN;
-            case NO_KEY -> CONFIGURATION_NO_KEY;
-            case AMBIGUOUS_KEY -> CONFIGURATION_AMBIGUOUS_KEY;
-            case KEY_NOT_SHARED -> CONFIGURATION_KEY_NOT_SHARED;
-            case UNKNOWN_MEMBER -> CONFIGURATION_UNKNOWN_MEMBER;
-            case EVEN_CLUSTER -> EVEN_CLUSTER;
-            case SOCKET_PATH -> SOCKET_PATH_TOO_LONG;
-            case UNSUPPORTED_PROVIDER -> UNSUPPORTED_PROVIDER;
-            case STATE_HOOK -> STATE_HOOK_UNSUPPORTED;
-        };
     }
 
     @Override

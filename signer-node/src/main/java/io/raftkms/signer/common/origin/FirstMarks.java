@@ -41,6 +41,9 @@ public final class FirstMarks {
     public static final String ABOVE =
             "with the height of the chain's newest block as H, at least three blocks after the last signer was stopped";
 
+    /** Advice for a key that has signed before, when no file says up to which height. */
+    public static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + ABOVE;
+
     private final Optional<HomeOrigin> origin;
     private final Optional<SignedHeights> signed;
     private final Optional<String> unreadable;

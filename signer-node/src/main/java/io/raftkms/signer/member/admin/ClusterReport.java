@@ -332,11 +332,6 @@ public record ClusterReport(
             this(version, links, keys, null, null, null);
         }
 
-        /** Asks another member for its facts. Fails if it does not answer within the limit, or with something else. */
-        public static CompletableFuture<MemberFacts> of(ClusterMember member, MemberId other, Duration limit) {
-            return PeerCalls.FACTS.ask(member, other, Nothing.NOTHING, limit);
-        }
-
         /** The same facts, with the leader that the member hears and what is left of its links' failures. */
         MemberFacts with(UnaryOperator<List<Link>> left, String leader) {
             List<Relay> heard = relays.stream()

@@ -20,6 +20,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
 
 /**
  * Everything that members and relays ask a member on its peer port.
@@ -131,6 +135,11 @@ public final class PeerCalls {
             List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, COMMAND);
 
     private PeerCalls() {}
+
+    /** Asks another member for its facts. Fails if it does not answer within the limit, or with something else. */
+    public static CompletableFuture<MemberFacts> askFacts(ClusterMember member, MemberId other, Duration limit) {
+        return FACTS.ask(member, other, Nothing.NOTHING, limit);
+    }
 
     /** A request or a reply without bytes. */
     public enum Nothing {

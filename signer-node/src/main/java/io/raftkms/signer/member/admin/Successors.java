@@ -127,7 +127,7 @@ public final class Successors {
 
     /** Whether this member could lead and signs with at least as many keys as this one; false if it does not answer. */
     public CompletableFuture<Boolean> canLead(MemberId one) {
-        return MemberFacts.of(member, one, ANSWER)
+        return PeerCalls.askFacts(member, one, ANSWER)
                 .thenApply(facts -> !one.isWitness() && fits(ownCount()).test(facts))
                 .exceptionally(unreachable -> false);
     }
@@ -159,7 +159,7 @@ public final class Successors {
                 .filter(one -> one.role() != Leadership.Role.LISTENER)
                 .map(GroupStatus.Member::id)
                 .filter(id -> !id.equals(member.self()) && !id.isWitness())
-                .forEach(id -> asked.put(id, MemberFacts.of(member, id, ANSWER)));
+                .forEach(id -> asked.put(id, PeerCalls.askFacts(member, id, ANSWER)));
         return new Answers(asked);
     }
 

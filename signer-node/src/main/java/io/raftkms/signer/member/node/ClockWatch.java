@@ -1,5 +1,6 @@
 package io.raftkms.signer.member.node;
 
+import io.raftkms.signer.member.admin.PeerCalls;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.common.config.Configuration;
@@ -133,7 +134,7 @@ final class ClockWatch {
     private void ask(MemberId other) {
         long askedMillis = clock.millis();
         long askedNanos = nanoTime.getAsLong();
-        MemberFacts.of(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, unreachable) -> {
+        PeerCalls.askFacts(member, other, ANSWER).thenApply(MemberFacts::timeMs).whenComplete((theirs, unreachable) -> {
             long roundTrip = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - askedNanos);
             // Members of older versions do not tell their time.
             if (theirs == null) {

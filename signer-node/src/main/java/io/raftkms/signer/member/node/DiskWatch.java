@@ -1,7 +1,7 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.memory.DataSpace.FreeSpace;
 import io.raftkms.consensus.memory.DataSpace.SpaceSource;
 import io.raftkms.signer.common.config.ProcessSettings.DiskSettings;

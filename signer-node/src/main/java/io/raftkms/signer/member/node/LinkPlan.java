@@ -37,9 +37,7 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
         List<LinkSettings> settings = new ArrayList<>();
         Map<LinkId, ConsensusPublicKey> publicKeys = new LinkedHashMap<>();
         for (ValidatorSettings validator : configuration.validators()) {
-            LinkSettings link = LinkSettings.of(
-                    validator,
-                    identities,
+            LinkSettings link = validator.link(identities,
                     configuration.links(),
                     configuration
                             .chain(validator.chainId())

@@ -1,7 +1,7 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -79,7 +79,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
         Identity identity = Identity.read(new DataDirectory(configuration.dataDirectory()));
         if (configuration.cluster().isEmpty() && !identity.clusterId().startsWith(ClusterSettings.PREFIX_OF_ONE)) {
             throw new MemberFaultException(
-                    Fault.IDENTITY_MISMATCH,
+                    MessageCode.IDENTITY_MISMATCH,
                     "The data directory " + configuration.dataDirectory() + " belongs to member "
                             + identity.member().name() + " of cluster " + identity.clusterId() + ", but "
                             + configuration.file() + " has no [cluster]: it would run as a cluster of one. Put"

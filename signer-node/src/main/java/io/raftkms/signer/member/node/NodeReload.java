@@ -1,6 +1,6 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.MemberCertificates;
@@ -109,7 +109,7 @@ final class NodeReload {
             return valid.configuration();
         }
         List<Problem> problems = ((ConfigurationReading.Invalid) reading).problems();
-        throw refused(Failure.of(started.file(), problems));
+        throw refused(Problem.failures(started.file(), problems));
     }
 
     private ReloadReport apply(Configuration next) {
@@ -150,7 +150,7 @@ final class NodeReload {
             refuseNewlyReused(loaded.reused(), faults);
             return Optional.of(loaded);
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
             return Optional.empty();
         }
     }
@@ -193,10 +193,10 @@ final class NodeReload {
             secrets.requirePrivate(started.tls().key());
             return certificates.prepareReload();
         } catch (KeyFaultException e) {
-            faults.add(Failure.of(e));
+            faults.add(e.failure());
             return Optional.empty();
         } catch (MemberFaultException e) {
-            faults.add(Failure.of(MessageCode.of(e.fault()), e.getMessage()));
+            faults.add(Failure.of(e.fault(), e.getMessage()));
             return Optional.empty();
         }
     }

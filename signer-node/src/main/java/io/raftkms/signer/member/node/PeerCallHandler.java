@@ -1,6 +1,5 @@
 package io.raftkms.signer.member.node;
 
-import io.raftkms.consensus.Fault;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
@@ -88,7 +87,7 @@ final class PeerCallHandler implements PeerHandler {
     }
 
     @Override
-    public void refused(Fault fault, String detail) {
+    public void refused(MessageCode fault, String detail) {
         String text = detail.replaceAll("\\p{Cntrl}", "?");
         text = text.substring(0, Math.min(text.length(), LONGEST_TEXT));
         long now = System.nanoTime();
@@ -100,6 +99,6 @@ final class PeerCallHandler implements PeerHandler {
             told.clear();
         }
         told.put(text, now);
-        LOG.warn("{} {}", MessageCode.of(fault), text);
+        LOG.warn("{} {}", fault, text);
     }
 }

@@ -2,8 +2,8 @@ package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.Fault.FailStop;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;

@@ -34,32 +34,6 @@ public record LinkSettings(
         }
     }
 
-    /**
-     * The link of a {@code [[validator]]} table.
-     *
-     * @throws KeyFaultException if its identity key cannot be read
-     */
-    public static LinkSettings of(
-            ValidatorSettings validator, IdentityKeyFile identities, LinkMode mode, boolean rawBytes)
-            throws KeyFaultException {
-        Optional<IdentityKey> identity = Optional.empty();
-        if (validator.address() instanceof ValidatorAddress.Tcp) {
-            try (SecretSeed seed = validator.address().isNoise()
-                    ? identities.readShared(validator.secretKey())
-                    : identities.read(validator.secretKey())) {
-                identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
-            }
-        }
-        return new LinkSettings(
-                validator.address().toString(),
-                validator.address(),
-                validator.chainId(),
-                validator.maxHeight(),
-                identity,
-                mode,
-                rawBytes);
-    }
-
     public LinkId id() {
         return new LinkId(chainId, name);
     }

@@ -3,8 +3,7 @@ package io.raftkms.signer.command.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.signer.common.message.ExitCode;
 import io.raftkms.signer.common.message.FailureText;
 import io.raftkms.signer.common.message.MessageCode;
@@ -125,7 +124,7 @@ class ProgramTest {
 
     @Test
     void faultsOfTheMemberHaveTheirOwnCode() {
-        MemberFaultException fault = new MemberFaultException(Fault.DATA_DIRECTORY_LOCKED, "data/ is locked.");
+        MemberFaultException fault = new MemberFaultException(MessageCode.DATA_DIRECTORY_IN_USE, "data/ is locked.");
 
         assertThat(printed(fault, false))
                 .startsWith("14\nRK-1402 Data directory in use\n  data/ is locked.\n  To do: ");

@@ -3,7 +3,7 @@ package io.raftkms.signer.command.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.common.config.ConfigurationFile;

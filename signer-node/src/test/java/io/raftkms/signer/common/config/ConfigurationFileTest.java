@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.config;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -10,7 +11,6 @@ import io.raftkms.signer.common.config.ChainSettings.KeyFormat;
 import io.raftkms.signer.common.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.common.config.ClusterSettings.LinkMode;
 import io.raftkms.signer.common.config.ConfigurationFile.ConfigurationLocation;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
 import io.raftkms.signer.common.config.ConfigurationReading.Notice;
 import io.raftkms.signer.common.config.ConfigurationReading.Problem;
 import io.raftkms.signer.common.config.KeySettings.SoftsignSettings;
@@ -227,10 +227,10 @@ class ConfigurationFileTest {
         Path binary = Files.write(home.resolve("binary.toml"), new byte[] {(byte) 0xff, 0});
         Path huge = Files.write(home.resolve("huge.toml"), new byte[(1 << 20) + 1]);
 
-        assertThat(onlyProblem(home.resolve("none.toml")).fault()).isEqualTo(ConfigurationFault.FILE_MISSING);
+        assertThat(onlyProblem(home.resolve("none.toml")).fault()).isEqualTo(MessageCode.CONFIGURATION_MISSING);
         assertThat(onlyProblem(home).text()).contains("is a directory");
         assertThat(onlyProblem(binary).text()).contains("UTF-8");
-        assertThat(onlyProblem(huge).fault()).isEqualTo(ConfigurationFault.FILE_UNREADABLE);
+        assertThat(onlyProblem(huge).fault()).isEqualTo(MessageCode.CONFIGURATION_UNREADABLE);
     }
 
     @Test
@@ -241,7 +241,7 @@ class ConfigurationFileTest {
 
         assertThat(((ConfigurationReading.Invalid) reading).problems())
                 .singleElement()
-                .matches(problem -> problem.fault() == ConfigurationFault.SOCKET_PATH);
+                .matches(problem -> problem.fault() == MessageCode.SOCKET_PATH_TOO_LONG);
         assertThat(ConfigurationFile.parse("[admin]\nsocket = \"/run/a.sock\"\n", deep))
                 .isInstanceOf(ConfigurationReading.Valid.class);
     }

@@ -99,8 +99,8 @@ class ValidatorAddressTest {
     void schemeOfAnotherConnectionIsNamedAsNotSupported(String text) {
         String scheme = text.substring(0, text.indexOf("//") + 2);
 
-        assertThat(ValidatorAddress.refusal(text)).contains(scheme + " is not supported", "priv_validator_laddr");
-        assertThat(ValidatorAddress.refusal("tcp://host")).doesNotContain("not supported");
+        assertThat(ValidatorSettings.addressRefusal(text)).contains(scheme + " is not supported", "priv_validator_laddr");
+        assertThat(ValidatorSettings.addressRefusal("tcp://host")).doesNotContain("not supported");
     }
 
     @ParameterizedTest

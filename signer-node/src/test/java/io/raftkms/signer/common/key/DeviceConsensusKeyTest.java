@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -11,7 +12,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.DeviceConsensusKey.KeyThread;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -169,7 +169,7 @@ class DeviceConsensusKeyTest {
         device.away = true;
         KeyFaultException refused = catchThrowableOfType(
                 KeyFaultException.class, () -> DeviceConsensusKey.open("k", device, Optional.empty()));
-        assertThat(refused.fault()).isEqualTo(KeyFault.DEVICE_FAILED);
+        assertThat(refused.fault()).isEqualTo(MessageCode.KEY_DEVICE_FAILED);
         assertThat(refused).hasMessageContaining("plug it in");
 
         FakeDevice other = new FakeDevice();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -8,7 +9,6 @@ import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.common.config.KeySettings;
 import io.raftkms.signer.common.config.KeySettings.SoftsignSettings;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,7 @@ class KeyRingTest {
         try (KeyRing ring = load(entry(a, "chain-1"), jsonEntry(b, "chain-1"))) {
             KeyFaultException e = refused(() -> ring.only("chain-1"));
 
-            assertThat(e.fault()).isEqualTo(KeyFault.KEY_AMBIGUOUS);
+            assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_AMBIGUOUS_KEY);
             assertThat(e)
                     .hasMessageContaining("a.key")
                     .hasMessageContaining("b.json")
@@ -70,9 +70,9 @@ class KeyRingTest {
     @Test
     void chainWithoutKeyAndForeignChoiceAreNamed() throws Exception {
         try (KeyRing ring = load(entry(a, "chain-1"))) {
-            assertThat(refused(() -> ring.only("chain-2")).fault()).isEqualTo(KeyFault.KEY_NOT_CONFIGURED);
+            assertThat(refused(() -> ring.only("chain-2")).fault()).isEqualTo(MessageCode.CONFIGURATION_NO_KEY);
             KeyFaultException e = refused(() -> ring.named("chain-1", b.toString()));
-            assertThat(e.fault()).isEqualTo(KeyFault.KEY_NOT_CONFIGURED);
+            assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_NO_KEY);
             assertThat(e).hasMessageContaining("a.key");
             assertThat(ring.keysOf("chain-2")).isEmpty();
         }
@@ -85,7 +85,7 @@ class KeyRingTest {
 
         KeyFaultException e = refused(() -> load(entry(a, "chain-1"), entry(copy, "chain-1")));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_DUPLICATE);
+        assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_CONFLICT);
         assertThat(e).hasMessageContaining("a.key").hasMessageContaining("copy.key");
     }
 
@@ -104,7 +104,7 @@ class KeyRingTest {
     void oneUnusableFileRefusesTheRing() {
         KeyFaultException e = refused(() -> load(entry(a, "chain-1"), entry(b, "chain-2")));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_DAMAGED);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
         assertThat(e).hasMessageContaining("b.json");
     }
 
@@ -121,7 +121,7 @@ class KeyRingTest {
 
         KeyFaultException e = refused(() -> load(wrong));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_DAMAGED);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
         assertThat(e)
                 .hasMessageContaining("a.key has the key of address")
                 .hasMessageContaining("not that of public_key");

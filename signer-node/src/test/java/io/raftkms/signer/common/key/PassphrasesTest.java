@@ -1,12 +1,12 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.Passphrases.OpenKeys;
 import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import java.io.IOException;
@@ -66,7 +66,7 @@ class PassphrasesTest {
         Path credential = passphrase(credentials.resolve("passphrase"), RIGHT, "r--r-----");
 
         assertThat(refused(() -> read(files("another"), Optional.of(outside))).fault())
-                .isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+                .isEqualTo(MessageCode.KEY_PERMISSIONS);
         assertOpens(files("another"), Optional.of(credential));
     }
 
@@ -108,7 +108,7 @@ class PassphrasesTest {
     void nobodyToAskIsAnErrorThatNamesTheCredential() {
         KeyFaultException e = refused(() -> read(files(""), Optional.empty()));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.PASSPHRASE_MISSING);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
         assertThat(e)
                 .hasMessageContaining("is encrypted, and there is neither a passphrase_file nor a systemd credential")
                 .hasMessageContaining("consensus.key.pass");
@@ -118,7 +118,7 @@ class PassphrasesTest {
     void wrongPassphraseIsNotRepeated() {
         KeyFaultException e = refused(() -> read(files("tell nobody"), Optional.empty()));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.PASSPHRASE_WRONG);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_WRONG);
         assertThat(e).hasMessageContaining("consensus.key").hasNoCause();
         assertThat(e.toString()).doesNotContain("tell nobody");
     }
@@ -129,12 +129,12 @@ class PassphrasesTest {
         Path empty = passphrase(dir.resolve("empty"), "", "rw-------");
 
         assertThat(refused(() -> read(files(RIGHT), Optional.of(open))).fault())
-                .isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+                .isEqualTo(MessageCode.KEY_PERMISSIONS);
         assertThat(refused(() -> read(files(RIGHT), Optional.of(empty))).fault())
-                .isEqualTo(KeyFault.PASSPHRASE_MISSING);
+                .isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
         assertThat(refused(() -> read(files(RIGHT), Optional.of(dir.resolve("none"))))
                         .fault())
-                .isEqualTo(KeyFault.PASSPHRASE_MISSING);
+                .isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
     }
 
     @Test
@@ -148,7 +148,7 @@ class PassphrasesTest {
         assertOpens(later, Optional.empty());
 
         open.keepOnly(List.of());
-        assertThat(refused(() -> read(later, Optional.empty())).fault()).isEqualTo(KeyFault.PASSPHRASE_MISSING);
+        assertThat(refused(() -> read(later, Optional.empty())).fault()).isEqualTo(MessageCode.KEY_PASSPHRASE_MISSING);
     }
 
     private void assertOpens(SoftsignKeyFile files, Optional<Path> passphraseFile) throws KeyFaultException {

@@ -1,11 +1,11 @@
 package io.raftkms.signer.common.key;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
 import io.raftkms.protocol.files.SecretSeed;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +50,7 @@ class SecretFileTest {
 
         KeyFaultException e = refused(() -> files.read(file, SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_PERMISSIONS);
         assertThat(e).hasMessageContaining("chmod 600 " + file).hasMessageContaining("every user");
         assertThat(e.getMessage()).doesNotContain(SEED);
     }
@@ -72,7 +72,7 @@ class SecretFileTest {
 
         KeyFaultException e = refused(() -> stranger.read(file, SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_PERMISSIONS);
         assertThat(e).hasMessageContaining("chmod 600 " + file).hasMessageContaining("group");
     }
 
@@ -81,14 +81,14 @@ class SecretFileTest {
         Path open = Files.createSymbolicLink(dir.resolve("link"), file("rw-r--r--"));
 
         assertThat(refused(() -> files.read(open, SoftsignFormat.BASE64)).fault())
-                .isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+                .isEqualTo(MessageCode.KEY_PERMISSIONS);
     }
 
     @Test
     void namesMissingFile() {
         KeyFaultException e = refused(() -> files.read(dir.resolve("none.key"), SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_MISSING);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_MISSING);
         assertThat(e).hasMessageContaining("none.key");
     }
 
@@ -96,7 +96,7 @@ class SecretFileTest {
     void namesDirectory() {
         KeyFaultException e = refused(() -> files.read(dir, SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_UNREADABLE);
+        assertThat(e.fault()).isEqualTo(MessageCode.FILE_UNREADABLE);
         assertThat(e).hasMessageContaining("directory");
     }
 
@@ -104,7 +104,7 @@ class SecretFileTest {
     void namesSpecialFile() {
         assertThat(refused(() -> files.read(Path.of("/dev/null"), SoftsignFormat.BASE64))
                         .fault())
-                .isEqualTo(KeyFault.KEY_FILE_UNREADABLE);
+                .isEqualTo(MessageCode.FILE_UNREADABLE);
     }
 
     @Test
@@ -114,7 +114,7 @@ class SecretFileTest {
 
         KeyFaultException e = refused(() -> files.read(file, SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_DAMAGED);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
         assertThat(e).hasMessageContaining("4096");
     }
 
@@ -125,7 +125,7 @@ class SecretFileTest {
 
         KeyFaultException e = refused(() -> files.read(file, SoftsignFormat.BASE64));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_DAMAGED);
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
         assertThat(e).hasMessageContaining(file.toString()).hasNoCause();
         assertThat(e.getMessage()).doesNotContain(SEED);
     }
@@ -136,7 +136,7 @@ class SecretFileTest {
         Files.writeString(file, Base64.getEncoder().encodeToString(new byte[64]));
 
         assertThat(refused(() -> files.read(file, SoftsignFormat.BASE64)).fault())
-                .isEqualTo(KeyFault.KEY_TYPE_UNSUPPORTED);
+                .isEqualTo(MessageCode.KEY_TYPE_UNSUPPORTED);
     }
 
     @Test
@@ -159,7 +159,7 @@ class SecretFileTest {
 
         for (Path target : List.of(file, dangling, dir)) {
             KeyFaultException e = refused(() -> files.create(target, SecretSeed.copyOf(new byte[SecretSeed.BYTES])));
-            assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_EXISTS);
+            assertThat(e.fault()).isEqualTo(MessageCode.FILE_EXISTS);
         }
         assertThat(file).hasContent("old");
         assertThat(dir.resolve("nowhere")).doesNotExist();
@@ -171,7 +171,7 @@ class SecretFileTest {
 
         KeyFaultException e = refused(() -> files.create(file, SecretSeed.copyOf(new byte[SecretSeed.BYTES])));
 
-        assertThat(e.fault()).isEqualTo(KeyFault.KEY_FILE_NOT_WRITTEN);
+        assertThat(e.fault()).isEqualTo(MessageCode.FILE_NOT_WRITTEN);
         assertThat(e).hasMessageContaining("directory does not exist");
     }
 
@@ -184,8 +184,8 @@ class SecretFileTest {
         identities.create(file, seed);
 
         assertThat(identities.read(file).sameAs(seed)).isTrue();
-        assertThat(refused(() -> identities.create(file, seed)).fault()).isEqualTo(KeyFault.KEY_FILE_EXISTS);
-        assertThat(refused(() -> identities.read(file("rw-r--r--"))).fault()).isEqualTo(KeyFault.KEY_FILE_PERMISSIONS);
+        assertThat(refused(() -> identities.create(file, seed)).fault()).isEqualTo(MessageCode.FILE_EXISTS);
+        assertThat(refused(() -> identities.read(file("rw-r--r--"))).fault()).isEqualTo(MessageCode.KEY_PERMISSIONS);
     }
 
     @Test

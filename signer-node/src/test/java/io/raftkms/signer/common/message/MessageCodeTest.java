@@ -2,9 +2,6 @@ package io.raftkms.signer.common.message;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.signer.common.config.ConfigurationReading.ConfigurationFault;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,29 +30,5 @@ class MessageCodeTest {
         char expected = exit < 10 ? '0' : exit < 20 ? '1' : exit < 30 ? '2' : '3';
 
         assertThat(message.code().charAt(3)).isEqualTo(expected);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void faultEndsWithTheExitCodeOfItsSeverity(Fault fault) {
-        int exit = MessageCode.of(fault).exitCode().code();
-
-        switch (fault.severity()) {
-            case CONFIGURATION -> assertThat(exit).isBetween(10, 19);
-            case SAFETY -> assertThat(exit).isBetween(20, 29);
-            case RESTARTABLE -> assertThat(exit).isBetween(30, 39);
-        }
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void configurationFaultsAreConfigurationErrors(ConfigurationFault fault) {
-        assertThat(MessageCode.of(fault).exitCode().code()).isBetween(10, 19);
-    }
-
-    @ParameterizedTest
-    @EnumSource
-    void keyFaultsAreConfigurationErrors(KeyFault fault) {
-        assertThat(MessageCode.of(fault).exitCode().code()).isBetween(10, 19);
     }
 }

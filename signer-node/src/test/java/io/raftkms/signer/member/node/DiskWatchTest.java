@@ -1,9 +1,9 @@
 package io.raftkms.signer.member.node;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.Fault;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.memory.DataSpace.FreeSpace;
 import io.raftkms.consensus.memory.DataSpace.SpaceSource;
@@ -37,7 +37,7 @@ class DiskWatchTest {
     private final AtomicLong nanos = new AtomicLong(7);
     private final Successors successors = new Successors(member, () -> List.of(MemberFacts.Key.of(key, true)));
     private final Candidacy candidacy = new Candidacy(member, successors, Duration.ofMillis(2500), nanos::get);
-    private final List<Fault> halts = new ArrayList<>();
+    private final List<MessageCode> halts = new ArrayList<>();
     private SpaceSource source = () -> PLENTY;
     private Duration underWay = Duration.ZERO;
 
@@ -161,12 +161,12 @@ class DiskWatchTest {
     void diskThatCannotBeWrittenEndsTheMember() {
         watch();
         source = () -> {
-            throw new MemberFaultException(Fault.DISK_WRITE_FAILED, "Read-only file system");
+            throw new MemberFaultException(MessageCode.DISK_WRITE_FAILED, "Read-only file system");
         };
 
         scheduler.tick();
 
-        assertThat(halts).containsExactly(Fault.DISK_WRITE_FAILED);
+        assertThat(halts).containsExactly(MessageCode.DISK_WRITE_FAILED);
     }
 
     private DiskWatch watch() {

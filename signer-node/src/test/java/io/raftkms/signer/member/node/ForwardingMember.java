@@ -1,7 +1,7 @@
 package io.raftkms.signer.member.node;
 
 import io.raftkms.consensus.AppliedObserver;
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
 import io.raftkms.consensus.cluster.MemberCrash;

@@ -8,7 +8,6 @@ import io.raftkms.signer.command.cli.ResultOption;
 import io.raftkms.signer.common.config.KeySettings.LedgerSettings;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.LedgerDevice;
 import io.raftkms.signer.common.message.CommandException;
 import io.raftkms.signer.common.message.MessageCode;
@@ -73,7 +72,7 @@ public final class LedgerCommand extends CommandGroup {
                 device.open();
                 device.confirmStartHeight(height, round);
             } catch (KeyUnusableException e) {
-                throw new KeyFaultException(KeyFault.DEVICE_FAILED, e.getMessage());
+                throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, e.getMessage());
             }
             result.print(
                     new Result(height, round),

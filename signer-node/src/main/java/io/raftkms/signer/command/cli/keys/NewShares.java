@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -10,7 +11,6 @@ import io.raftkms.protocol.files.ShareFile.Lock;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.Passphrases;
 import io.raftkms.signer.common.key.SecretFile;
 import java.nio.file.Path;
@@ -52,7 +52,7 @@ public final class NewShares {
             throws KeyFaultException {
         if (key.type() != KeyType.ED25519) {
             throw new KeyFaultException(
-                    KeyFault.KEY_TYPE_UNSUPPORTED,
+                    MessageCode.KEY_TYPE_UNSUPPORTED,
                     "only Ed25519 keys can be split, and this is a " + key.type() + " key; nothing was written",
                     "Give every member the whole key, without --threshold.");
         }

@@ -18,7 +18,6 @@ import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.keys.SoftsignCommand.KeyOutput;
 import io.raftkms.signer.command.home.NewFiles;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.Passphrases;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.ShareKeyFile;
@@ -140,10 +139,10 @@ final class ShareCommands {
                 NewFiles.writeShares(directory, files, environment.random());
             } catch (FileAlreadyExistsException e) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_EXISTS, directory + " exists and is not an empty directory");
+                        MessageCode.FILE_EXISTS, directory + " exists and is not an empty directory");
             } catch (IOException e) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_NOT_WRITTEN, directory + " cannot be written: " + e.getMessage());
+                        MessageCode.FILE_NOT_WRITTEN, directory + " cannot be written: " + e.getMessage());
             }
         }
     }
@@ -245,7 +244,7 @@ final class ShareCommands {
             file = shareFile(in);
             if (threshold.isPresent() && threshold.get() != file.threshold()) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_NOT_WRITTEN,
+                        MessageCode.FILE_NOT_WRITTEN,
                         in + " has the threshold " + file.threshold() + ", not " + threshold.get(),
                         "Only a new split changes the threshold.");
             }
@@ -269,21 +268,21 @@ final class ShareCommands {
         ShareFile empty = shareFile(out);
         if (!empty.publicKey().equals(file.publicKey()) || empty.threshold() != file.threshold()) {
             throw new KeyFaultException(
-                    KeyFault.KEY_FILE_EXISTS,
+                    MessageCode.FILE_EXISTS,
                     out + " waits for a share of " + described(empty) + ", but " + in + " would be one of "
                             + described(file),
                     "Take the shard of this chain, and the threshold of Horcrux' config.yaml.");
         }
         if (empty.salt().isPresent() && file.salt().isEmpty()) {
             throw new KeyFaultException(
-                    KeyFault.PASSPHRASE_MISSING,
+                    MessageCode.KEY_PASSPHRASE_MISSING,
                     out + " is encrypted, and the share would not be",
                     "Add --encrypt or --passphrase-file.");
         }
         try {
             ShareKeyFile.replace(out, file);
         } catch (IOException e) {
-            throw new KeyFaultException(KeyFault.KEY_FILE_NOT_WRITTEN, out + " cannot be written: " + e.getMessage());
+            throw new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, out + " cannot be written: " + e.getMessage());
         }
     }
 

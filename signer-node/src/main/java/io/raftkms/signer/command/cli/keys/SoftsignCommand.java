@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
@@ -21,7 +22,6 @@ import io.raftkms.signer.command.cli.CommandGroup;
 import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.keys.ShareCommands.Content;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.Passphrases;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.ShareKeyFile;
@@ -80,7 +80,7 @@ public final class SoftsignCommand extends CommandGroup {
         }
         if (!same) {
             throw new KeyFaultException(
-                    KeyFault.PASSPHRASE_WRONG, "the two passphrases differ; nothing was written", "Type it again.");
+                    MessageCode.KEY_PASSPHRASE_WRONG, "the two passphrases differ; nothing was written", "Type it again.");
         }
         return first;
     }
@@ -88,7 +88,7 @@ public final class SoftsignCommand extends CommandGroup {
     private static Passphrase typed(Passphrases.Prompt prompt, String question) throws KeyFaultException {
         return prompt.ask(question)
                 .orElseThrow(() -> new KeyFaultException(
-                        KeyFault.PASSPHRASE_MISSING,
+                        MessageCode.KEY_PASSPHRASE_MISSING,
                         "no passphrase was typed",
                         "Run the command on a terminal, or name a file with --passphrase-file."));
     }
@@ -141,7 +141,7 @@ public final class SoftsignCommand extends CommandGroup {
         public Integer call() throws KeyFaultException {
             if (type == Use.ACCOUNT) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_TYPE_UNSUPPORTED,
+                        MessageCode.KEY_TYPE_UNSUPPORTED,
                         "account keys sign transactions, which raftkms does not do; it makes consensus keys only");
             }
             output.requireUsablePrefix();

@@ -12,7 +12,6 @@ import io.raftkms.signer.common.config.YubiHsmSettings;
 import io.raftkms.signer.common.config.YubiHsmSettings.YubiHsmAccess;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.VerifiedKey;
 import io.raftkms.signer.common.key.yubihsm.YubiHsm;
@@ -226,7 +225,7 @@ public final class YubiHsmCommand extends CommandGroup {
         }
 
         static KeyFaultException failed(Exception e) {
-            return new KeyFaultException(KeyFault.DEVICE_FAILED, e.getMessage());
+            return new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, e.getMessage());
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.common.message.MessageCode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -15,7 +16,6 @@ import io.raftkms.signer.command.cli.keys.YubiHsmCommand.DeviceOptions;
 import io.raftkms.signer.command.cli.keys.YubiHsmCommand.ObjectId;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.Passphrases;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.SoftsignKeyFile;
@@ -161,7 +161,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                     .map(file -> environment.directory().resolve(file).normalize());
             if (target.isPresent() && Files.exists(target.get())) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_EXISTS, target.get() + " already exists, and a backup is never overwritten");
+                        MessageCode.FILE_EXISTS, target.get() + " already exists, and a backup is never overwritten");
             }
             KeyLine made = device.inSession(environment, session -> {
                 session.generate(key, text, !nonExportable);
@@ -435,7 +435,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 // Said below.
             }
             throw new KeyFaultException(
-                    KeyFault.KEY_FILE_DAMAGED,
+                    MessageCode.KEY_DAMAGED,
                     file + " is no backup of a YubiHSM 2",
                     "Name a file that `yubihsm keys export` has written. For other key files, leave out `-t wrap`, and give"
                             + " the new key an id with --id.");

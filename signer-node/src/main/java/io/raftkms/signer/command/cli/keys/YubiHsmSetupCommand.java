@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.Passphrase;
@@ -11,7 +12,6 @@ import io.raftkms.signer.command.cli.keys.YubiHsmCommand.ObjectId;
 import io.raftkms.signer.common.config.YubiHsmSettings.YubiHsmAccess;
 import io.raftkms.signer.common.key.ConsensusKey.KeyUnusableException;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.yubihsm.YubiHsm;
 import java.io.Console;
@@ -117,7 +117,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
         for (Path file : List.of(places.admin(), places.signer(), places.wrapKey())) {
             if (!Files.exists(file)) {
                 throw new KeyFaultException(
-                        KeyFault.KEY_FILE_MISSING,
+                        MessageCode.KEY_MISSING,
                         file + " does not exist, and --restore makes no new secrets; nothing was changed",
                         "Copy it from where the other device was set up, or name its directory with --out.");
             }
@@ -134,7 +134,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
         List<Integer> ids = session.ids(YubiHsm.Type.AUTHENTICATION_KEY);
         if (!ids.equals(List.of(YubiHsm.FACTORY_KEY))) {
             throw new KeyFaultException(
-                    KeyFault.DEVICE_FAILED,
+                    MessageCode.KEY_DEVICE_FAILED,
                     session + " is not new: it has the authentication keys " + ids + "; nothing was changed",
                     "If nothing in it is needed, reset it, and run this command again.");
         }
@@ -246,7 +246,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
                 }
                 if (!sound) {
                     throw new KeyFaultException(
-                            KeyFault.KEY_FILE_DAMAGED,
+                            MessageCode.KEY_DAMAGED,
                             file + " has no wrap key: that is one line of " + 2 * bytes + " hexadecimal digits");
                 }
                 return decoded;

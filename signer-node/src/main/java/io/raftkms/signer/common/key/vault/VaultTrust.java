@@ -1,6 +1,6 @@
 package io.raftkms.signer.common.key.vault;
 
-import io.raftkms.consensus.Fault.MemberFaultException;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.signer.common.config.KeySettings.VaultSettings;

@@ -1,5 +1,6 @@
 package io.raftkms.signer.command.cli.keys;
 
+import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -12,7 +13,6 @@ import io.raftkms.signer.command.cli.Environment;
 import io.raftkms.signer.command.cli.Program;
 import io.raftkms.signer.command.cli.keys.SoftsignCommand.EncryptCommand;
 import io.raftkms.signer.common.key.KeyFaultException;
-import io.raftkms.signer.common.key.KeyFaultException.KeyFault;
 import io.raftkms.signer.common.key.SecretFile;
 import io.raftkms.signer.common.key.SecretFile.ProcessGroups;
 import java.io.PrintWriter;
@@ -47,7 +47,7 @@ class SoftsignCommandTest {
     @TempDir
     private Path dir;
 
-    private record Result(int exitCode, String out, String err, Optional<KeyFault> fault) {}
+    private record Result(int exitCode, String out, String err, Optional<MessageCode> fault) {}
 
     @Test
     void keygenMakesAPrivateKeyThatShowReads() throws Exception {
@@ -97,7 +97,7 @@ class SoftsignCommandTest {
         Result result =
                 run("encrypt", file.toString(), out.toString(), "--passphrase-file=" + passphraseFile("open sesame\n"));
 
-        assertThat(result.fault).contains(KeyFault.KEY_TYPE_UNSUPPORTED);
+        assertThat(result.fault).contains(MessageCode.KEY_TYPE_UNSUPPORTED);
         assertThat(out).doesNotExist();
     }
 
@@ -113,7 +113,7 @@ class SoftsignCommandTest {
     void keygenNeverOverwrites() throws Exception {
         Path file = Files.writeString(dir.resolve("old"), "old");
 
-        assertThat(run("keygen", file.toString()).fault).contains(KeyFault.KEY_FILE_EXISTS);
+        assertThat(run("keygen", file.toString()).fault).contains(MessageCode.FILE_EXISTS);
         assertThat(file).hasContent("old");
     }
 
@@ -121,7 +121,7 @@ class SoftsignCommandTest {
     void keygenRefusesAccountKeysByName() {
         Path file = dir.resolve("account.key");
 
-        assertThat(run("keygen", "-t", "account", file.toString()).fault).contains(KeyFault.KEY_TYPE_UNSUPPORTED);
+        assertThat(run("keygen", "-t", "account", file.toString()).fault).contains(MessageCode.KEY_TYPE_UNSUPPORTED);
         assertThat(file).doesNotExist();
     }
 
@@ -160,7 +160,7 @@ class SoftsignCommandTest {
                 PrivValidatorKeyFile.parse(Files.readAllBytes(out)).secret()) {
             assertThat(seed.copy()).isEqualTo(SEED.toByteArray());
         }
-        assertThat(again.fault).contains(KeyFault.KEY_FILE_EXISTS);
+        assertThat(again.fault).contains(MessageCode.FILE_EXISTS);
     }
 
     @Test
@@ -182,15 +182,15 @@ class SoftsignCommandTest {
         Path old = Files.writeString(dir.resolve("old"), "old");
         Path damaged = Files.writeString(dir.resolve("damaged"), "{");
 
-        assertThat(run("import", in.toString(), old.toString()).fault).contains(KeyFault.KEY_FILE_EXISTS);
+        assertThat(run("import", in.toString(), old.toString()).fault).contains(MessageCode.FILE_EXISTS);
         assertThat(run("import", damaged.toString(), dir.resolve("out").toString()).fault)
-                .contains(KeyFault.KEY_FILE_DAMAGED);
+                .contains(MessageCode.KEY_DAMAGED);
         assertThat(run(
                                 "import",
                                 dir.resolve("none").toString(),
                                 dir.resolve("out").toString())
                         .fault)
-                .contains(KeyFault.KEY_FILE_MISSING);
+                .contains(MessageCode.KEY_MISSING);
         assertThat(old).hasContent("old");
         assertThat(dir.resolve("out")).doesNotExist();
     }
@@ -228,7 +228,7 @@ class SoftsignCommandTest {
         Path in = Files.writeString(dir.resolve("hex"), HexFormat.of().formatHex(SEED.toByteArray()) + "\n");
         Path out = dir.resolve("out.key");
 
-        assertThat(run("import", in.toString(), out.toString()).fault).contains(KeyFault.KEY_FILE_DAMAGED);
+        assertThat(run("import", in.toString(), out.toString()).fault).contains(MessageCode.KEY_DAMAGED);
         assertThat(out).doesNotExist();
         assertThat(run("import", "-f", "hex", in.toString(), out.toString()).out)
                 .contains(ADDRESS);
@@ -263,10 +263,10 @@ class SoftsignCommandTest {
         String passphrase = passphraseFile("open sesame").toString();
 
         assertThat(run("encrypt", in, old, "--passphrase-file", passphrase).fault)
-                .contains(KeyFault.KEY_FILE_EXISTS);
-        assertThat(run("encrypt", in, none, "--passphrase-file", none).fault).contains(KeyFault.PASSPHRASE_MISSING);
+                .contains(MessageCode.FILE_EXISTS);
+        assertThat(run("encrypt", in, none, "--passphrase-file", none).fault).contains(MessageCode.KEY_PASSPHRASE_MISSING);
         assertThat(run("decrypt", in, none, "--passphrase-file", passphrase).fault)
-                .contains(KeyFault.KEY_FILE_DAMAGED);
+                .contains(MessageCode.KEY_DAMAGED);
         assertThat(Path.of(old)).hasContent("old");
         assertThat(Path.of(none)).doesNotExist();
     }
@@ -325,7 +325,7 @@ class SoftsignCommandTest {
     @Test
     void showRefusesAFileThatOthersCanRead() throws Exception {
         assertThat(run("show", "-f", "json", keyFile("rw-r--r--").toString()).fault)
-                .contains(KeyFault.KEY_FILE_PERMISSIONS);
+                .contains(MessageCode.KEY_PERMISSIONS);
     }
 
     @ParameterizedTest
@@ -380,7 +380,7 @@ class SoftsignCommandTest {
     private static Result run(String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        KeyFault[] fault = new KeyFault[1];
+        MessageCode[] fault = new MessageCode[1];
         CommandLine commands = Program.commandLine(Environment.ofProcess(), "softsign")
                 .setOut(new PrintWriter(out))
                 .setErr(new PrintWriter(err))
