@@ -121,8 +121,57 @@
       </dependency>
       <dependency>
         <groupId>io.raftkms</groupId>
-        <artifactId>raftkms-signer-node</artifactId>
+        <artifactId>raftkms-simulator</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-signing</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-config</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-devices</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-cloud</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-service</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-simulator</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-signing</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-devices</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.raftkms</groupId>
+        <artifactId>raftkms-service</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
 
       <dependency>

@@ -40,11 +40,18 @@
       <version>2.0.5</version>
       <scope>test</scope>
     </dependency>
-    <!-- The simulated validator node, and none of the libraries that members run with: members are started as packaged.
-         The judge uses neither of these two; IndependentJudgeTest holds that. -->
+    <!-- The simulated validator node. The judge uses neither it nor the protocol; IndependentJudgeTest holds that. -->
     <dependency>
       <groupId>io.raftkms</groupId>
-      <artifactId>raftkms-signer-node</artifactId>
+      <artifactId>raftkms-simulator</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Has Maven package the program first. None of its classes is needed: members are started as processes. -->
+    <dependency>
+      <groupId>io.raftkms</groupId>
+      <artifactId>raftkms-cli</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
       <scope>test</scope>
       <exclusions>
         <exclusion>

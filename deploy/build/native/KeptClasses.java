@@ -1,5 +1,7 @@
 import java.io.IOException;
 import java.io.Serializable;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
@@ -106,7 +108,7 @@ final class KeptClasses {
             serialize(type);
         } else if (name.startsWith("io.raftkms.signer.") && type.isRecord()) {
             keepRecord(type);
-        } else if (name.startsWith("io.raftkms.signer.command.cli.") || isRpcType(type)) {
+        } else if (isOfTheCommandLine(type) || isRpcType(type)) {
             reflect(name, WHOLE);
         } else if (isForeign(name)) {
             return;
@@ -120,6 +122,23 @@ final class KeptClasses {
             // Their methods are looked up with those of the message, and not called.
             reflect(name, "\"methods\": []");
         }
+    }
+
+    /** What picocli reads or creates by reflection, and the enums that are values of options or of JSON results. */
+    private static boolean isOfTheCommandLine(Class<?> type) {
+        if (type == null || !type.getName().startsWith("io.raftkms.signer.cli.")) {
+            return false;
+        }
+        Stream<Class<?>> annotations = Stream.<AnnotatedElement[]>of(
+                        new AnnotatedElement[] {type}, type.getDeclaredFields(), type.getDeclaredMethods())
+                .flatMap(Stream::of)
+                .flatMap(element -> Stream.of(element.getAnnotations()))
+                .map(Annotation::annotationType);
+        return type.isEnum()
+                || Iterable.class.isAssignableFrom(type)
+                || Stream.concat(annotations, Stream.of(type.getInterfaces()))
+                        .anyMatch(used -> used.getName().startsWith("picocli."))
+                || isOfTheCommandLine(type.getSuperclass());
     }
 
     /** With the records that it consists of, which may be those of other modules. */

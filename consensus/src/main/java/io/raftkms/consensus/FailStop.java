@@ -1,6 +1,7 @@
 package io.raftkms.consensus;
 
-import io.raftkms.signer.common.message.MessageCode;
+import io.raftkms.consensus.message.MessageCode;
+
 /**
  * Ends the process after a fault during operation. The production implementation halts the JVM; tests only record
  * the fault.

@@ -16,6 +16,7 @@ class ConsensusArchitectureTest {
             .resideInAnyPackage(
                     "io.raftkms.consensus",
                     "io.raftkms.consensus.ledger..",
+                    "io.raftkms.consensus.message..",
                     "io.raftkms.consensus.names..",
                     "io.raftkms.consensus.rule..")
             .should()
@@ -37,7 +38,9 @@ class ConsensusArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
-                    "io.raftkms.consensus.memory..",
+                    "io.raftkms.consensus.hello..",
+                    "io.raftkms.consensus.peer..",
+                    "io.raftkms.consensus.storage..",
                     "io.raftkms.consensus.names..",
                     "io.raftkms.consensus.ratis..",
                     "io.raftkms.consensus.tls..");

@@ -1,7 +1,6 @@
 package io.raftkms.consensus;
 
-import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.message.MessageCode;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.SignatureVerifier.Ed25519Verifier;
 import io.raftkms.protocol.files.ConsensusAddress;
 import java.math.BigInteger;
 import java.util.HexFormat;

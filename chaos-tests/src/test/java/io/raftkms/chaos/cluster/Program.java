@@ -1,5 +1,6 @@
 package io.raftkms.chaos.cluster;
 
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -42,7 +43,7 @@ public record Program(
     private static final Duration INSPECTION = Duration.ofSeconds(30);
     private static final Duration TRAINED = Duration.ofSeconds(120);
     private static final String MAIN = "io.raftkms.signer.Main";
-    private static final String TRAINING = "io.raftkms.signer.command.cli.TrainingRun";
+    private static final String TRAINING = "io.raftkms.signer.cli.TrainingRun";
     private static final Pattern JAVA_VERSION = Pattern.compile("JAVA_VERSION=\"(\\d+)");
 
     /**
@@ -104,8 +105,12 @@ public record Program(
 
     private static Optional<String> newerSource(Path home, Path program) {
         long built = program.toFile().lastModified();
-        for (String module : List.of("protocol", "consensus", "signer-node")) {
-            try (Stream<Path> sources = Files.walk(home.resolve(module).resolve("src/main"))) {
+        List<Path> modules = new ArrayList<>(List.of(home.resolve("protocol"), home.resolve("consensus")));
+        for (File nested : home.resolve("signer-node").toFile().listFiles(one -> new File(one, "src/main").exists())) {
+            modules.add(nested.toPath());
+        }
+        for (Path module : modules) {
+            try (Stream<Path> sources = Files.walk(module.resolve("src/main"))) {
                 Optional<Path> newer = sources.filter(source -> source.toFile().lastModified() > built)
                         .findFirst();
                 if (newer.isPresent()) {

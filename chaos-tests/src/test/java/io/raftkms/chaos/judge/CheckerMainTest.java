@@ -12,7 +12,8 @@ import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Observation.ObservationFormat;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.command.simulator.Observation.ObservationFile;
+import io.raftkms.signer.simulator.ObservationFile;
+import io.raftkms.signer.simulator.ObservedEvent;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -73,11 +74,11 @@ class CheckerMainTest {
         CelestiaRequest block = new CelestiaRequest("celestia", "040a020102", CelestiaRequest.COMPACT_BLOCK);
         Path file = file(signedAt(1, 1));
         try (ObservationFile written = new ObservationFile(file)) {
-            written.observe(new io.raftkms.signer.command.simulator.Observation(
-                    io.raftkms.signer.command.simulator.Observation.Event.SIGNATURE,
+            written.observe(new io.raftkms.signer.simulator.Observation(
+                    ObservedEvent.SIGNATURE,
                     "bench",
                     "1",
-                    io.raftkms.signer.command.simulator.Observation.Kind.RAW,
+                    io.raftkms.signer.simulator.Observation.Kind.RAW,
                     block.chainId(),
                     HeightRoundStep.ZERO,
                     ByteString.copyFrom(block.body()),

@@ -13,7 +13,7 @@ import io.raftkms.chaos.judge.Observation.ObservationFiles;
 import io.raftkms.chaos.judge.Observer;
 import io.raftkms.chaos.validators.ValidatorNode;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
-import io.raftkms.signer.command.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 final class DiskVariants {
     private static final String CONSENSUS = "consensus/src/main/java/io/raftkms/consensus/";
     private static final String STATE = CONSENSUS + "ledger/StateCodec.java";
-    private static final String MEMORY = CONSENSUS + "memory/";
+    private static final String STORAGE = CONSENSUS + "storage/";
+    private static final String HELLO = CONSENSUS + "hello/";
 
     private DiskVariants() {}
 
@@ -71,19 +72,19 @@ final class DiskVariants {
         String read = "        WatermarkSlot record = file.newest().get(name);\n        if (record != null) {\n";
         return List.of(
                 new Edit(
-                        MEMORY + "Watermark.java",
+                        STORAGE + "Watermark.java",
                         read + "            boolean replay =",
                         "        put(name, file.newest().get(name), change.at(), change.signBytes(), change.entry());\n"
                                 + read + "            boolean replay ="),
                 new Edit(
-                        MEMORY + "Watermark.java",
+                        STORAGE + "Watermark.java",
                         read + "            boolean older =",
                         "        put(name, file.newest().get(name), restored.at(), restored.signBytes(),"
                                 + " restored.snapshot());\n" + read + "            boolean older ="));
     }
 
     private static Edit whoeverIsFresh() {
-        return new Edit(MEMORY + "HelloRule.java", "Optional<String> first = own.firstStartOf(told.member());", """
+        return new Edit(HELLO + "HelloRule.java", "Optional<String> first = own.firstStartOf(told.member());", """
                 if (!told.formed()) {
                     return new HelloVerdict.Accept(true);
                 }
@@ -94,16 +95,16 @@ final class DiskVariants {
     private static List<Edit> ownFilesUnread() {
         return List.of(
                 new Edit(
-                        MEMORY + "LogScan.java",
+                        STORAGE + "LogScan.java",
                         "if (applied.index() > highestIndex()) {",
                         "if (applied.index() >= 0) {\n            return;\n        }\n"
                                 + "        if (applied.index() > highestIndex()) {"),
                 new Edit(
-                        MEMORY + "HelloRule.java",
+                        HELLO + "HelloRule.java",
                         "if (endsBefore(told.begun().end(), known.forced())) {",
                         "if (false && endsBefore(told.begun().end(), known.forced())) {"),
                 new Edit(
-                        MEMORY + "HelloRule.java",
+                        HELLO + "HelloRule.java",
                         "if (told.begun().voteTerm() < known.voteTerm()) {",
                         "if (false && told.begun().voteTerm() < known.voteTerm()) {"));
     }
@@ -111,11 +112,11 @@ final class DiskVariants {
     private static List<Edit> majority() {
         return List.of(
                 new Edit(
-                        MEMORY + "HelloExchange.java",
+                        HELLO + "HelloExchange.java",
                         "return refusal.reason().isTemporary() && !over ? Optional.empty() : Optional.of(refusal);",
                         "return Optional.empty();"),
                 new Edit(
-                        MEMORY + "HelloExchange.java",
+                        HELLO + "HelloExchange.java",
                         "return refusals.isEmpty() && 2 * yes > voters.size();",
                         "return 2 * yes > voters.size();"));
     }

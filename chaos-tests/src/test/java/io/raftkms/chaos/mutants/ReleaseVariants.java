@@ -12,7 +12,7 @@ import java.util.Set;
 
 /** Mutants that release what they should not, or not yet. */
 final class ReleaseVariants {
-    private static final String SIGNATURES = "signer-node/src/main/java/io/raftkms/signer/member/signing/";
+    private static final String SIGNATURES = "signer-node/signing/src/main/java/io/raftkms/signer/signing/leader/";
     private static final String LEADER = SIGNATURES + "LeaderSigning.java";
     private static final String GUESSES = SIGNATURES + "Guesses.java";
     private static final String SUBMISSION =

@@ -26,7 +26,7 @@ import io.raftkms.chaos.validators.Driver.Requests;
 import io.raftkms.chaos.validators.ValidatorNode;
 import io.raftkms.chaos.validators.ValidatorNode.Answer;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
-import io.raftkms.signer.command.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;

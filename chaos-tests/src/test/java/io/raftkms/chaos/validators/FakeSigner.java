@@ -9,7 +9,7 @@ import io.raftkms.protocol.secretconnection.EphemeralKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.secretconnection.SecretConnection;
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
+import io.raftkms.protocol.secretconnection.SecretConnectionException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -10,7 +10,7 @@ import io.raftkms.chaos.validators.Driver.Heights;
 import io.raftkms.chaos.validators.Driver.Requests;
 import io.raftkms.chaos.validators.Driver.Tally;
 import io.raftkms.chaos.validators.ValidatorNode.Answer;
-import io.raftkms.signer.command.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -17,7 +17,7 @@ import io.raftkms.chaos.validators.Driver.Heights;
 import io.raftkms.chaos.validators.Driver.Tally;
 import io.raftkms.chaos.validators.HostileDriver.Attack;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
-import io.raftkms.signer.command.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.raftkms.chaos.judge.PrivvalMessage;
 import io.raftkms.chaos.validators.Driver.Requests;
 import io.raftkms.chaos.validators.ValidatorNode.Answer;
 import io.raftkms.chaos.validators.ValidatorNode.LoopKind;
-import io.raftkms.signer.command.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Files;

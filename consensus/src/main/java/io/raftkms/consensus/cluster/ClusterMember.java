@@ -1,16 +1,13 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
-import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.peer.PeerCallException;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -200,98 +197,4 @@ public interface ClusterMember extends AutoCloseable {
     /** Hands leadership over, unless that was already attempted, then closes Raft, then the ports. Idempotent. */
     @Override
     void close();
-
-    /** The outcome of a submitted command. */
-    public sealed interface Submission {
-        /**
-         * The command was committed, and applied on this member.
-         *
-         * @param times when the entry reached each step; empty if not measured
-         */
-        record Applied(Answer answer, long term, long index, Optional<Times> times) implements Submission {
-            /** Creates an outcome without times. */
-            public Applied(Answer answer, long term, long index) {
-                this(answer, term, index, Optional.empty());
-            }
-        }
-
-        /**
-         * The times at which an entry reached each step, from {@link System#nanoTime}.
-         *
-         * @param appended when the entry was passed to the log
-         * @param committed when this member began to apply the entry, which is as soon as it knew that the entry was
-         *     committed
-         */
-        record Times(long appended, long committed) {}
-
-        /**
-         * It is unknown whether the command was committed; it may still be, unless {@code neverAppended}. Submit the
-         * same bytes again to the current leader.
-         *
-         * @param leader the current leader, if known
-         * @param neverAppended whether the command certainly did not reach the log
-         */
-        record NoOutcome(String reason, Optional<MemberId> leader, boolean neverAppended) implements Submission {}
-    }
-
-    /** Leadership was not handed over; the message states the reason. */
-    public static final class TransferException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        public TransferException(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
-
-    /** A call to another member got no reply: the requested action may or may not have happened. */
-    public static final class PeerCallException extends Exception {
-        private static final long serialVersionUID = 1L;
-
-        private final long groupWithout;
-
-        public PeerCallException(String message, Throwable cause) {
-            this(message, cause, OptionalLong.empty());
-        }
-
-        /** @param groupWithout see {@link #groupWithout()} */
-        public PeerCallException(String message, Throwable cause, OptionalLong groupWithout) {
-            super(message, cause);
-            this.groupWithout = groupWithout.orElse(-1);
-        }
-
-        /**
-         * If the other member refused the call because this one is not in the committed membership, the index of that
-         * configuration entry; empty on any other failure.
-         */
-        public OptionalLong groupWithout() {
-            return groupWithout < 0 ? OptionalLong.empty() : OptionalLong.of(groupWithout);
-        }
-    }
-
-    /** Answers the calls of other members on the peer port. The bytes are messages defined by the signer. */
-    public interface PeerHandler {
-        /** Handles a signing request that a follower forwards. The future must complete within the deadline. */
-        CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline);
-
-        CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
-
-        /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
-        default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
-            return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
-        }
-
-        /** Takes a relay's report, and answers with what the relay has to know about the cluster. */
-        default CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
-            return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
-        }
-
-        /**
-         * Called when the certificate at the other end of a connection is rejected: it belongs to another cluster or an
-         * unexpected member, or it is out of date. Called for every such handshake, from any thread; must return at
-         * once.
-         *
-         * @param fault {@link MessageCode#IDENTITY_MISMATCH} or one of the {@code TLS_CERTIFICATE_} faults
-         */
-        default void refused(MessageCode fault, String detail) {}
-    }
 }

@@ -1,22 +1,23 @@
 package io.raftkms.consensus.cluster;
 
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.CONFLICT;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.LEADS;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.NOT_LEADER;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.NO_ANSWER;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.NO_SUCH_CHANGE;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.QUORUM;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.TOO_FEW;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.UNFIT;
-import static io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason.UNKNOWN;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.CONFLICT;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.LEADS;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NOT_LEADER;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NO_ANSWER;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NO_SUCH_CHANGE;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.QUORUM;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.TOO_FEW;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.UNFIT;
+import static io.raftkms.consensus.cluster.GroupChangeException.Reason.UNKNOWN;
 
 import io.raftkms.consensus.GroupConfiguration;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException.Reason;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.GroupChangeException.Reason;
+import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.DivisionView;
 import java.io.IOException;
 import java.time.Duration;
@@ -125,7 +126,7 @@ final class GroupChanges {
 
     private CompletableFuture<List<MemberSettings.Member>> checked(GroupChange change, GroupConfiguration from) {
         Leadership now = leadership.get();
-        if (now.role() != Leadership.Role.LEADER || !now.ready()) {
+        if (now.role() != RaftRole.LEADER || !now.ready()) {
             return failed(NOT_LEADER, "this member is not the leader, or is not ready yet");
         }
         GroupConfiguration current = view.group();

@@ -2,14 +2,13 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.PlainCause;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.LedgerStateMachine;
 import io.raftkms.consensus.ratis.LedgerStateMachine.AppliedMessage;
-import io.raftkms.consensus.ratis.LedgerStateMachine.SubmittedMessage;
+import io.raftkms.consensus.ratis.SubmittedMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.ClusterMember.TransferException;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.ratis.DivisionView;
 import io.raftkms.consensus.ratis.GroupLayout;
 import java.io.IOException;
@@ -76,7 +76,7 @@ final class LeadershipTransfer {
 
     /** See {@link ClusterMember#stepDown}. */
     CompletableFuture<Void> stepDown(Duration timeout) {
-        if (view.leadership(false).role() != Leadership.Role.LEADER) {
+        if (view.leadership(false).role() != RaftRole.LEADER) {
             return CompletableFuture.failedFuture(new TransferException("this member is not the leader", null));
         }
         if (!steppingDown.compareAndSet(false, true)) {
@@ -99,7 +99,7 @@ final class LeadershipTransfer {
     /** @param silent members that were asked to take over and did not stand for election */
     private CompletableFuture<MemberId> attempt(Optional<MemberId> to, Set<MemberId> silent, long until) {
         Leadership leadership = view.leadership(false);
-        if (leadership.role() != Leadership.Role.LEADER) {
+        if (leadership.role() != RaftRole.LEADER) {
             return failed("this member is not the leader; "
                     + leadership.leader().map(leader -> leader + " is").orElse("no leader is known"));
         }
@@ -142,7 +142,7 @@ final class LeadershipTransfer {
         }
         // Any other exception means that Ratis did not ask the target, for example because this leader is not ready.
         boolean ignored = now.term() == term && cause instanceof TransferLeadershipException;
-        if (now.role() == Leadership.Role.LEADER && timeLeft && !(ignored && to.isPresent())) {
+        if (now.role() == RaftRole.LEADER && timeLeft && !(ignored && to.isPresent())) {
             return again(() -> attempt(to, ignored ? with(silent, target) : silent, until));
         }
         return CompletableFuture.failedFuture(

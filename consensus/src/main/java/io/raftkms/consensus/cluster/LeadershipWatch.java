@@ -1,8 +1,9 @@
 package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.DaemonThreads;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RaftRole;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -59,11 +60,11 @@ final class LeadershipWatch implements Runnable, AutoCloseable {
      */
     private static void announce(Optional<Leadership> before, Leadership now) {
         Optional<MemberId> leaderBefore = before.flatMap(Leadership::leader);
-        if (now.role() == Leadership.Role.LEADER && !now.ready()) {
+        if (now.role() == RaftRole.LEADER && !now.ready()) {
             LOG.debug("{}", now);
         } else if (now.leader().isPresent()) {
             LOG.info("{}", now);
-        } else if (leaderBefore.isPresent() && now.role() != Leadership.Role.STARTING) {
+        } else if (leaderBefore.isPresent() && now.role() != RaftRole.STARTING) {
             LOG.warn("{}", now);
         } else {
             LOG.debug("{}", now);

@@ -2,19 +2,20 @@ package io.raftkms.consensus.cluster;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.memory.HelloAnswers;
-import io.raftkms.consensus.memory.HelloAnswers.MissedGroup;
-import io.raftkms.consensus.memory.HelloExchange;
-import io.raftkms.consensus.memory.HelloExchange.HelloOutcome;
-import io.raftkms.consensus.memory.HelloMessages.DurableState;
-import io.raftkms.consensus.memory.HelloMessages.OwnFacts;
-import io.raftkms.consensus.memory.HelloRule.MembershipRole;
-import io.raftkms.consensus.memory.LogPosition;
-import io.raftkms.consensus.memory.PeerEvidence;
-import io.raftkms.consensus.memory.PeersFile.PeersStore;
-import io.raftkms.consensus.memory.StartChecks.MemberStore;
-import io.raftkms.consensus.ratis.DurabilityWatch.DiskFacts;
+import io.raftkms.consensus.hello.HelloAnswers;
+import io.raftkms.consensus.hello.HelloExchange;
+import io.raftkms.consensus.hello.HelloMessages.DurableState;
+import io.raftkms.consensus.hello.HelloOutcome;
+import io.raftkms.consensus.hello.MembershipLookup;
+import io.raftkms.consensus.hello.MissedGroup;
+import io.raftkms.consensus.hello.OwnFacts;
+import io.raftkms.consensus.hello.PeerEvidence;
+import io.raftkms.consensus.peer.PeerClients;
+import io.raftkms.consensus.ratis.DiskFacts;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.MemberStore;
+import io.raftkms.consensus.storage.PeersStore;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -51,7 +52,7 @@ final class MemberHello implements DiskFacts {
             GroupLayout layout,
             MemberStore store,
             PeersStore peers,
-            MembershipRole.Lookup group,
+            MembershipLookup group,
             PeerClients clients,
             Consumer<GroupConfiguration> missed,
             Executor thread,

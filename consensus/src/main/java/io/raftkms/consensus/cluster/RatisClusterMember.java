@@ -1,41 +1,44 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.FailStop;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.Silence;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
+import io.raftkms.consensus.hello.HelloExchange;
+import io.raftkms.consensus.hello.HelloOutcome;
+import io.raftkms.consensus.hello.MembershipRole;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.memory.DataDirectory;
-import io.raftkms.consensus.memory.HelloExchange;
-import io.raftkms.consensus.memory.HelloExchange.HelloOutcome;
-import io.raftkms.consensus.memory.HelloRule.MembershipRole;
-import io.raftkms.consensus.memory.PeersFile.PeersStore;
-import io.raftkms.consensus.memory.RestoreMark;
-import io.raftkms.consensus.memory.StartChecks;
-import io.raftkms.consensus.memory.StartChecks.MemberStore;
-import io.raftkms.consensus.ratis.DivisionView.LeaderContact;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.peer.PeerClients;
+import io.raftkms.consensus.peer.PeerHandler;
+import io.raftkms.consensus.peer.PeerPort;
 import io.raftkms.consensus.ratis.FollowerAppender;
+import io.raftkms.consensus.ratis.FsyncTimer;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.KnownGroups;
+import io.raftkms.consensus.ratis.LeaderContact;
 import io.raftkms.consensus.ratis.PortBinding;
 import io.raftkms.consensus.ratis.RaftTimers;
-import io.raftkms.consensus.ratis.RaftTimers.FsyncTimer;
 import io.raftkms.consensus.ratis.RatisProperties;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.ratis.Roster;
 import io.raftkms.consensus.ratis.SerialFilter;
 import io.raftkms.consensus.ratis.StoredMarks;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.MemberStore;
+import io.raftkms.consensus.storage.PeersStore;
+import io.raftkms.consensus.storage.RestoreMark;
+import io.raftkms.consensus.storage.StartChecks;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.consensus.tls.MemberTls;
 import java.security.SecureRandom;
@@ -323,7 +326,7 @@ public final class RatisClusterMember implements ClusterMember {
     @Override
     public Leadership leadership() {
         return raft().map(RunningRaft::leadership)
-                .orElseGet(() -> new Leadership(Leadership.Role.STARTING, Optional.empty(), 0, false));
+                .orElseGet(() -> new Leadership(RaftRole.STARTING, Optional.empty(), 0, false));
     }
 
     @Override
@@ -527,11 +530,11 @@ public final class RatisClusterMember implements ClusterMember {
                                 .toList()));
     }
 
-    private Leadership.Role roleBeforeRaft(MemberSettings.Member member, Leadership own) {
+    private RaftRole roleBeforeRaft(MemberSettings.Member member, Leadership own) {
         if (member.id().equals(self())) {
             return own.role();
         }
-        return member.listener() ? Leadership.Role.LISTENER : Leadership.Role.FOLLOWER;
+        return member.listener() ? RaftRole.LISTENER : RaftRole.FOLLOWER;
     }
 
     /** Raft on this member, for tests under load and faults. It must be running. */
@@ -541,7 +544,7 @@ public final class RatisClusterMember implements ClusterMember {
 
     @Override
     public Optional<MemberId> handOverLeadership(Duration timeout) {
-        boolean leads = leadership().role() == Leadership.Role.LEADER
+        boolean leads = leadership().role() == RaftRole.LEADER
                 && running().view.voters().size() > 1;
         if (!handedOver.compareAndSet(false, true) || !leads) {
             return Optional.empty();

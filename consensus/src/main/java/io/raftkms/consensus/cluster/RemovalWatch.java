@@ -1,9 +1,9 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.peer.PeerCallException;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;

@@ -1,5 +1,2 @@
-/**
- * A member of the cluster, as the signer uses it: its start, submissions, membership, leadership, and calls between
- * members.
- */
+/** A member of the cluster, as the signer uses it: its start, submissions, membership and leadership. */
 package io.raftkms.consensus.cluster;

@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.consensus.rule.Reservation;
@@ -118,7 +119,7 @@ final class LedgerApply {
         if (unconfirmed) {
             return noMove(next.equals(before.get()) ? state : state.with(next), answer);
         }
-        MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMove.Kind.RESERVE);
+        MarkMove move = new MarkMove(key, granted.at(), granted.signBytes(), MarkMoveKind.RESERVE);
         return new Transition(state.with(next), answer, Optional.of(move));
     }
 
@@ -148,11 +149,11 @@ final class LedgerApply {
         Optional<Pause> pause = command.paused() ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty();
         KeyState first = KeyState.enrolled(key, enrolment).with(pause);
         if (version >= KnownVersions.firstWithUnconfirmedMarks()) {
-            first = first.doubted(Doubt.Trust.in(enrolment, command.paused()), state.since(index));
+            first = first.doubted(MarkTrust.in(enrolment, command.paused()), state.since(index));
         }
         ByteString known =
                 first.recent().at(first.mark()).map(Reservation::signBytes).orElse(ByteString.EMPTY);
-        MarkMove move = new MarkMove(key, first.mark(), known, MarkMove.Kind.ENROL);
+        MarkMove move = new MarkMove(key, first.mark(), known, MarkMoveKind.ENROL);
         return new Transition(state.with(first), new Answer.Enrolled(first.mark(), false), Optional.of(move));
     }
 
@@ -189,7 +190,7 @@ final class LedgerApply {
         KeyState next = key.with(Optional.empty());
         if (key.pause().filter(Pause::copiedKey).isPresent()) {
             // The other signer may have signed since, above everything that was seen of it.
-            return next.doubted(Doubt.Trust.NONE, since);
+            return next.doubted(MarkTrust.NONE, since);
         }
         return key.pause().isPresent() && since > 0 ? next.withoutEvidence(since) : next;
     }
@@ -211,7 +212,7 @@ final class LedgerApply {
             for (KeyState key : state.keys()) {
                 // What was signed here shows that no other signer had the key: the chain has accepted it since.
                 if (key.unused()) {
-                    next = next.with(key.doubted(Doubt.Trust.in(key.enrolment(), false), next.since(index)));
+                    next = next.with(key.doubted(MarkTrust.in(key.enrolment(), false), next.since(index)));
                 }
             }
         }

@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
@@ -89,7 +90,7 @@ final class MarkCommands {
         if (floor.at().equals(key.mark()) && floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {
             boolean trusted = command.chainWaits() && key.doubt().isPresent();
             return unchanged(
-                    trusted ? state.with(key.doubted(Doubt.Trust.WAITING_CHAIN, origin.since())) : state,
+                    trusted ? state.with(key.doubted(MarkTrust.WAITING_CHAIN, origin.since())) : state,
                     new Answer.Raised(key.mark(), true));
         }
         if (floor.at().compareTo(key.mark()) <= 0) {
@@ -246,7 +247,7 @@ final class MarkCommands {
      */
     private record Origin(boolean doubts, long since) {
         KeyState doubted(KeyState key, boolean chainWaits) {
-            return doubts ? key.doubted(chainWaits ? Doubt.Trust.WAITING_CHAIN : Doubt.Trust.NONE, since) : key;
+            return doubts ? key.doubted(chainWaits ? MarkTrust.WAITING_CHAIN : MarkTrust.NONE, since) : key;
         }
     }
 
@@ -292,7 +293,7 @@ final class MarkCommands {
     }
 
     private static Transition moved(LedgerState state, KeyState next, Answer answer) {
-        MarkMove move = new MarkMove(next.key(), next.mark(), bytesAt(next, next.mark()), MarkMove.Kind.SET);
+        MarkMove move = new MarkMove(next.key(), next.mark(), bytesAt(next, next.mark()), MarkMoveKind.SET);
         return new Transition(state.with(next), answer, Optional.of(move));
     }
 

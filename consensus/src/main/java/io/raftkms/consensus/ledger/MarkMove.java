@@ -11,16 +11,7 @@ import java.util.Objects;
  * @param at the new mark
  * @param signBytes the bytes reserved at it; empty if none are known
  */
-public record MarkMove(KeyId key, HeightRoundStep at, ByteString signBytes, Kind kind) {
-    /** The kind of command that set the mark. */
-    public enum Kind {
-        /** A reservation, which always raises the mark. */
-        RESERVE,
-        /** An enrolment: the key's first mark. */
-        ENROL,
-        /** An operator's command on an enrolled key: raise, lower, seal, unseal. */
-        SET
-    }
+public record MarkMove(KeyId key, HeightRoundStep at, ByteString signBytes, MarkMoveKind kind) {
 
     public MarkMove {
         Objects.requireNonNull(key, "key");

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ledger;
 
-import io.raftkms.consensus.ledger.SnapshotFormatException.Reason;
 import io.raftkms.protocol.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -64,20 +63,21 @@ public final class SnapshotCodec {
         checkFormat(file);
         if (bytes.length < HEADER_BYTES + Sha256.BYTES || bytes.length > MAX_SNAPSHOT_BYTES) {
             throw new SnapshotFormatException(
-                    Reason.DAMAGED,
+                    SnapshotDefect.DAMAGED,
                     "snapshot has " + bytes.length + " bytes; it has " + (HEADER_BYTES + Sha256.BYTES) + " to "
                             + MAX_SNAPSHOT_BYTES);
         }
         int end = bytes.length - Sha256.BYTES;
         if (!Arrays.equals(Sha256.of(bytes, end), Arrays.copyOfRange(bytes, end, bytes.length))) {
-            throw new SnapshotFormatException(Reason.DAMAGED, "snapshot does not match its checksum");
+            throw new SnapshotFormatException(SnapshotDefect.DAMAGED, "snapshot does not match its checksum");
         }
         long term = file.getLong();
         long index = file.getLong();
         int length = file.getInt();
         if (length != end - HEADER_BYTES) {
             throw new SnapshotFormatException(
-                    Reason.MALFORMED, "snapshot has a state of " + (end - HEADER_BYTES) + " bytes, not " + length);
+                    SnapshotDefect.MALFORMED,
+                    "snapshot has a state of " + (end - HEADER_BYTES) + " bytes, not " + length);
         }
         byte[] body = Arrays.copyOfRange(bytes, HEADER_BYTES, end);
         try {
@@ -85,7 +85,7 @@ public final class SnapshotCodec {
         } catch (IllegalArgumentException e) {
             boolean newer = StateCodec.ofUnknownVersion(body);
             throw new SnapshotFormatException(
-                    newer ? Reason.UNKNOWN_VERSION : Reason.MALFORMED,
+                    newer ? SnapshotDefect.UNKNOWN_VERSION : SnapshotDefect.MALFORMED,
                     "snapshot without a ledger: " + e.getMessage(),
                     e);
         }
@@ -97,15 +97,15 @@ public final class SnapshotCodec {
             file.get(magic);
         }
         if (!Arrays.equals(magic, MAGIC)) {
-            throw new SnapshotFormatException(Reason.NOT_A_SNAPSHOT, "not a snapshot of a ledger");
+            throw new SnapshotFormatException(SnapshotDefect.NOT_A_SNAPSHOT, "not a snapshot of a ledger");
         }
         if (file.remaining() < Integer.BYTES) {
-            throw new SnapshotFormatException(Reason.DAMAGED, "snapshot is cut off within its header");
+            throw new SnapshotFormatException(SnapshotDefect.DAMAGED, "snapshot is cut off within its header");
         }
         int version = file.getInt();
         if (version != FORMAT_VERSION) {
             throw new SnapshotFormatException(
-                    Reason.UNKNOWN_VERSION,
+                    SnapshotDefect.UNKNOWN_VERSION,
                     "snapshot of format version " + Integer.toUnsignedString(version) + "; this program knows "
                             + FORMAT_VERSION);
         }

@@ -11,6 +11,7 @@ import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Jump;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.NodeEvidence;
 import io.raftkms.consensus.rule.RecentReservations;
 import io.raftkms.consensus.rule.Seal;
@@ -132,7 +133,7 @@ final class StateCodec {
 
     private static Doubt doubt(DoubtRecord wire) {
         return new Doubt(
-                Doubt.Trust.ofNumber(wire.getTrust()),
+                MarkTrust.ofNumber(wire.getTrust()),
                 wire.getSince(),
                 wire.getFirstHeight(),
                 wire.getVotedHeight(),

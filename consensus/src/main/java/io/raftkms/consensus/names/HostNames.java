@@ -1,11 +1,7 @@
 package io.raftkms.consensus.names;
 
-import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.UnknownHostException;
-import java.security.Security;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -119,58 +115,6 @@ public final class HostNames {
         } catch (UnknownHostException | RuntimeException failure) {
             underWay.remove(host);
             answer.completeExceptionally(failure);
-        }
-    }
-
-    /** Opens a TCP connection to a host name, at the first of its addresses that accepts one. */
-    public static final class HostConnection {
-        private HostConnection() {}
-
-        /**
-         * Tries one address after the other; blocks until one accepts or all have failed.
-         *
-         * @param limit the timeout for each address
-         * @throws UnknownHostException if the name has no address
-         * @throws IOException the failure of the last address, with those of the other addresses as suppressed
-         *     exceptions
-         */
-        public static Socket open(String host, int port, Duration limit) throws IOException {
-            return open(InetAddress.getAllByName(host), port, limit);
-        }
-
-        static Socket open(InetAddress[] addresses, int port, Duration limit) throws IOException {
-            IOException failure = null;
-            for (InetAddress address : addresses) {
-                Socket socket = new Socket();
-                try {
-                    socket.connect(new InetSocketAddress(address, port), Math.toIntExact(limit.toMillis()));
-                    return socket;
-                } catch (IOException e) {
-                    socket.close();
-                    if (failure != null) {
-                        e.addSuppressed(failure);
-                    }
-                    failure = e;
-                }
-            }
-            throw failure == null ? new UnknownHostException("no address") : failure;
-        }
-    }
-
-    /**
-     * Java's own cache of host names: 30 s for an address, 10 s for a name that was not found. For that time,
-     * connections to a host that has moved would go to its old address.
-     */
-    public static final class JavaNameCache {
-        private JavaNameCache() {}
-
-        /**
-         * Disables the cache for the whole process. Call it before the first look-up, because Java reads these settings
-         * only once.
-         */
-        public static void disable() {
-            Security.setProperty("networkaddress.cache.ttl", "0");
-            Security.setProperty("networkaddress.cache.negative.ttl", "0");
         }
     }
 }

@@ -2,10 +2,11 @@ package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.memory.HelloRule.MembershipRole;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.hello.MembershipRole;
 import io.raftkms.consensus.names.HostPort;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,14 +16,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -61,18 +57,18 @@ public final class DivisionView {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
         if (info.getLifeCycleState() != LifeCycle.State.RUNNING) {
-            return new Leadership(Leadership.Role.STARTING, Optional.empty(), term, false);
+            return new Leadership(RaftRole.STARTING, Optional.empty(), term, false);
         }
         return switch (info.getCurrentRole()) {
             case LEADER ->
                 new Leadership(
-                        Leadership.Role.LEADER,
+                        RaftRole.LEADER,
                         Optional.of(self),
                         term,
                         info.isLeaderReady() && !steppingDown && caughtUp.getAsBoolean());
-            case CANDIDATE -> new Leadership(Leadership.Role.CANDIDATE, Optional.empty(), term, false);
-            case LISTENER -> new Leadership(Leadership.Role.LISTENER, leader(info), term, false);
-            default -> new Leadership(Leadership.Role.FOLLOWER, leader(info), term, false);
+            case CANDIDATE -> new Leadership(RaftRole.CANDIDATE, Optional.empty(), term, false);
+            case LISTENER -> new Leadership(RaftRole.LISTENER, leader(info), term, false);
+            default -> new Leadership(RaftRole.FOLLOWER, leader(info), term, false);
         };
     }
 
@@ -269,14 +265,14 @@ public final class DivisionView {
         return heard;
     }
 
-    private Leadership.Role roleOf(MemberId id, RaftPeerRole configured, Leadership leadership) {
+    private RaftRole roleOf(MemberId id, RaftPeerRole configured, Leadership leadership) {
         if (id.equals(self)) {
             return leadership.role();
         }
         if (leadership.leader().equals(Optional.of(id))) {
-            return Leadership.Role.LEADER;
+            return RaftRole.LEADER;
         }
-        return configured == RaftPeerRole.LISTENER ? Leadership.Role.LISTENER : Leadership.Role.FOLLOWER;
+        return configured == RaftPeerRole.LISTENER ? RaftRole.LISTENER : RaftRole.FOLLOWER;
     }
 
     /** The leader that a follower knows. A leader that has just stepped down still has itself there. */
@@ -284,79 +280,5 @@ public final class DivisionView {
         return Optional.ofNullable(info.getLeaderId())
                 .map(GroupLayout::memberId)
                 .filter(leader -> !leader.equals(self));
-    }
-
-    /**
-     * Records when a leader last proved to be alive. Ratis' own figure is reset by every unsuccessful election, so this
-     * class keeps the latest proof. {@link #observe} must be called at least once per election timeout.
-     */
-    public static final class LeaderContact {
-        private final LongSupplier nanoTime;
-        private final AtomicLong lastProof;
-        private final CompletableFuture<Void> firstCommit = new CompletableFuture<>();
-
-        public LeaderContact(LongSupplier nanoTime) {
-            this.nanoTime = nanoTime;
-            this.lastProof = new AtomicLong(nanoTime.getAsLong());
-        }
-
-        /** The time since the latest proof, or since construction if there was none yet. */
-        public Duration since() {
-            return Duration.ofNanos(Math.max(0, nanoTime.getAsLong() - lastProof.get()));
-        }
-
-        /**
-         * Completes when a leader has committed an entry for the first time since this member's start. Until then a
-         * leader may lose its followers again at once.
-         */
-        public CompletableFuture<Void> firstCommit() {
-            return firstCommit;
-        }
-
-        /**
-         * Evaluates the applied index. It only rises after a leader has reported a committed entry.
-         *
-         * @param index the index of the last applied entry
-         * @param atStart the applied index at start: that of the snapshot, or -1
-         */
-        public void applied(long index, long atStart) {
-            if (index > atStart) {
-                firstCommit.complete(null);
-            }
-        }
-
-        /**
-         * Evaluates when Ratis last heard from the leader or the followers.
-         *
-         * @param voters the ids of all voters, including this member
-         */
-        public void observe(RoleInfoProto role, Set<MemberId> voters) {
-            OptionalLong elapsed = elapsedMillis(role, voters);
-            if (elapsed.isPresent()) {
-                long proof = nanoTime.getAsLong() - TimeUnit.MILLISECONDS.toNanos(elapsed.getAsLong());
-                lastProof.accumulateAndGet(proof, (one, other) -> one - other > 0 ? one : other);
-            }
-        }
-
-        private static OptionalLong elapsedMillis(RoleInfoProto role, Set<MemberId> voters) {
-            if (role.hasLeaderInfo()) {
-                int othersNeeded = voters.size() / 2;
-                if (othersNeeded == 0) {
-                    return OptionalLong.of(0);
-                }
-                return role.getLeaderInfo().getFollowerInfoList().stream()
-                        .filter(other -> voters.contains(GroupLayout.memberId(other)))
-                        .mapToLong(ServerRpcProto::getLastRpcElapsedTimeMs)
-                        .sorted()
-                        .skip(othersNeeded - 1L)
-                        .findFirst();
-            }
-            if (role.hasFollowerInfo()) {
-                ServerRpcProto leader = role.getFollowerInfo().getLeaderInfo();
-                boolean known = leader.hasId() && !leader.getId().getId().isEmpty();
-                return known ? OptionalLong.of(leader.getLastRpcElapsedTimeMs()) : OptionalLong.empty();
-            }
-            return OptionalLong.empty();
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.message.MessageCode;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -88,7 +88,9 @@ public final class DivisionWatch implements Runnable {
         } else {
             Duration limit = othersAreAhead.getAsBoolean() ? LEADER_HANGS : WRITER_HANGS;
             if (writerHangs(limit)) {
-                halt(MessageCode.RAFT_WORKER_DEAD, "No fsync of the Raft log has completed for " + limit.toSeconds() + " s");
+                halt(
+                        MessageCode.RAFT_WORKER_DEAD,
+                        "No fsync of the Raft log has completed for " + limit.toSeconds() + " s");
             }
         }
     }

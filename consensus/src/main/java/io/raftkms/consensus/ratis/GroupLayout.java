@@ -1,12 +1,12 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.memory.DataDirectory;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.storage.DataDirectory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -1,14 +1,14 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.ledger.SnapshotCodec;
 import io.raftkms.consensus.ledger.SnapshotFormatException;
-import io.raftkms.consensus.memory.DiskFault;
-import io.raftkms.consensus.memory.DurableFiles;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault;
+import io.raftkms.consensus.storage.DurableFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -134,7 +134,9 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
 
         private static MemberFaultException damaged(Path file, String what, Exception cause) {
             return new MemberFaultException(
-                    MessageCode.SNAPSHOT_DAMAGED, "The snapshot " + file + " " + what + ". Replace this member.", cause);
+                    MessageCode.SNAPSHOT_DAMAGED,
+                    "The snapshot " + file + " " + what + ". Replace this member.",
+                    cause);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.FailStop;
@@ -12,13 +11,13 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.ledger.Transition;
 import io.raftkms.consensus.ledger.UnknownEntryException;
-import io.raftkms.consensus.memory.DiskFault;
-import io.raftkms.consensus.memory.DurableFiles;
-import io.raftkms.consensus.memory.GroupFile;
-import io.raftkms.consensus.memory.StartChecks.KnownLog;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DiskFault;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.KnownLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -41,7 +40,6 @@ import org.apache.ratis.statemachine.TransactionContext;
 import org.apache.ratis.statemachine.impl.BaseStateMachine;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -363,42 +361,6 @@ public final class LedgerStateMachine extends BaseStateMachine {
         closed.accept("Ratis removed the group");
     }
 
-    /** An entry that is being submitted. Records whether it may have reached the log. */
-    public static final class SubmittedMessage implements Message {
-        private final ByteString entry;
-        private volatile boolean appending;
-        private volatile long appendedNanos;
-
-        public SubmittedMessage(byte[] entry) {
-            this.entry = UnsafeByteOperations.unsafeWrap(entry);
-        }
-
-        @Override
-        public ByteString getContent() {
-            return entry;
-        }
-
-        /** Called right before the entry is appended. After this it may be in the log, even if an error is reported. */
-        void markAppending() {
-            appendedNanos = System.nanoTime();
-            appending = true;
-        }
-
-        /** The time of {@link #markAppending}; call it only after that. */
-        public long appendedNanos() {
-            return appendedNanos;
-        }
-
-        public boolean mayBeAppended() {
-            return appending;
-        }
-
-        @Override
-        public String toString() {
-            return "entry of " + entry.size() + " bytes";
-        }
-    }
-
     /**
      * Carries an answer from the applying thread to the submitter in the same process. Ratis passes replies by
      * reference, so the answer needs no encoding. The message content is empty, so no ledger data can leave through
@@ -410,42 +372,6 @@ public final class LedgerStateMachine extends BaseStateMachine {
         @Override
         public ByteString getContent() {
             return ByteString.EMPTY;
-        }
-    }
-
-    /**
-     * Makes a membership durable, and records it for later elections, after Ratis has applied it or received it with a
-     * snapshot.
-     */
-    public static final class GroupRecord {
-        private final GroupFile file;
-        private final KnownGroups groups;
-        private final FailStop failStop;
-
-        public GroupRecord(GroupFile file, KnownGroups groups, FailStop failStop) {
-            this.file = file;
-            this.groups = groups;
-            this.failStop = failStop;
-        }
-
-        /**
-         * Called when Ratis reports that it has written the membership to its file. The membership is durable when this
-         * returns; otherwise the process ends. Called by the applying thread and by the thread that installs snapshots.
-         */
-        public synchronized void written(long term, long index, RaftConfigurationProto group) {
-            groups.applied(index);
-            try {
-                file.require(LogEntryProto.newBuilder()
-                        .setTerm(term)
-                        .setIndex(index)
-                        .setConfigurationEntry(group)
-                        .build());
-            } catch (IOException e) {
-                String detail = "The membership from log entry " + index + " could not be written to " + file.path()
-                        + ": " + DiskFault.rootReason(e);
-                failStop.halt(DiskFault.kind(e), detail, e);
-                throw new UncheckedIOException(detail, e);
-            }
         }
     }
 

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.MessageCode;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

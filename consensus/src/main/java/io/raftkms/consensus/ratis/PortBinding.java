@@ -1,7 +1,7 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetSocketAddress;
@@ -59,7 +59,9 @@ public record PortBinding(String purpose, String host, int port) {
             return inUse(cause);
         }
         return new MemberFaultException(
-                MessageCode.RAFT_START_FAILED, "The " + purpose + " port " + port + " on " + host + " did not open.", cause);
+                MessageCode.RAFT_START_FAILED,
+                "The " + purpose + " port " + port + " on " + host + " did not open.",
+                cause);
     }
 
     private MemberFaultException inUse(Throwable cause) {

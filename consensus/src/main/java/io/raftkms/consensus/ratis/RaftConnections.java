@@ -1,8 +1,7 @@
 package io.raftkms.consensus.ratis;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.memory.DurableVoteRpc.DurableVoteServices;
-import io.raftkms.consensus.ratis.Roster.PeerMethods;
+import io.raftkms.consensus.ratis.DurableVoteRpc.DurableVoteServices;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.Field;

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +7,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -126,41 +124,6 @@ public final class RaftTimers extends MetricRegistries {
         @Override
         public MetricRegistryInfo getMetricRegistryInfo() {
             return info;
-        }
-    }
-
-    /** Measures each fsync of a member's log, on the thread that writes the log. */
-    public static final class FsyncTimer implements Timekeeper {
-        private static final long NONE = 0;
-
-        private volatile LongConsumer listener = nanos -> {};
-        private volatile long beganAt = NONE;
-
-        /**
-         * Replaces the listener.
-         *
-         * @param listener gets the duration of each fsync in nanoseconds; must return at once
-         */
-        public void setListener(LongConsumer listener) {
-            this.listener = listener;
-        }
-
-        /** How long the present fsync has taken so far; zero if there is none. */
-        public Duration underWay() {
-            long began = beganAt;
-            return began == NONE ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - began));
-        }
-
-        @Override
-        public Context time() {
-            long began = System.nanoTime();
-            beganAt = began == NONE ? 1 : began;
-            return () -> {
-                beganAt = NONE;
-                long took = System.nanoTime() - began;
-                listener.accept(took);
-                return took;
-            };
         }
     }
 }

@@ -1,24 +1,15 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.memory.DataDirectory;
-import java.lang.reflect.Field;
+import io.raftkms.consensus.storage.DataDirectory;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Every Ratis setting that differs from its default, with the reason. Settings that are necessary for safety are set
@@ -166,85 +157,5 @@ public final class RatisProperties {
 
         public static final RatisTuning PRODUCTION =
                 new RatisTuning(SizeInBytes.valueOf("8MB"), SizeInBytes.valueOf("512KB"), 50_000, 1024, 100_000, true);
-    }
-
-    /**
-     * Checks the settings that are necessary for durability, in the properties with which Ratis is actually started.
-     * With any other value an acknowledged entry could be lost.
-     */
-    public static final class SettingAssertions {
-        private SettingAssertions() {}
-
-        /**
-         * @throws MemberFaultException {@link MessageCode#SETTING_UNSAFE}, if a setting is wrong; the message names
-         *     every one of them
-         */
-        public static void check(RaftProperties properties, Iterable<RaftPeer> peers) throws MemberFaultException {
-            List<String> wrong = new ArrayList<>();
-            if (RaftServerConfigKeys.Log.unsafeFlushEnabled(properties)) {
-                wrong.add(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY + " is on");
-            }
-            if (RaftServerConfigKeys.Log.asyncFlushEnabled(properties)) {
-                wrong.add(RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY + " is on");
-            }
-            if (RaftServerConfigKeys.Log.useMemory(properties)) {
-                wrong.add(RaftServerConfigKeys.Log.USE_MEMORY_KEY + " is on");
-            }
-            if (RaftServerConfigKeys.Log.corruptionPolicy(properties)
-                    != RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION) {
-                wrong.add(RaftServerConfigKeys.Log.CORRUPTION_POLICY_KEY + " is not EXCEPTION");
-            }
-            if (!prioritiesAreEqual(peers)) {
-                wrong.add("the members have different election priorities");
-            }
-            if (!wrong.isEmpty()) {
-                throw new MemberFaultException(
-                        MessageCode.SETTING_UNSAFE, "Raft would start unsafely: " + String.join("; ", wrong) + ".");
-            }
-        }
-
-        private static boolean prioritiesAreEqual(Iterable<RaftPeer> peers) {
-            Integer first = null;
-            for (RaftPeer peer : peers) {
-                if (first != null && first != peer.getPriority()) {
-                    return false;
-                }
-                first = peer.getPriority();
-            }
-            return true;
-        }
-    }
-
-    /**
-     * Changes the upper bound of the election timeout while Raft runs. The same value limits how long a candidate waits
-     * for votes, and how long a leader stays leader without answers from a majority. Ratis 3.3 has no method to change
-     * it, but reads the field each time. If a newer Ratis or Java does not allow writing the field, elections use the
-     * configured timeouts.
-     */
-    public static final class ElectionTimeoutMax {
-        private static final Logger LOG = LoggerFactory.getLogger(ElectionTimeoutMax.class);
-        private static final String FIELD = "rpcTimeoutMax";
-
-        private ElectionTimeoutMax() {}
-
-        /** Uses the longer timeout until the future completes, then restores the previous one. */
-        public static void lengthen(DivisionProperties properties, Duration longer, CompletableFuture<Void> until) {
-            TimeDuration configured = properties.maxRpcTimeout();
-            set(properties, TimeDuration.valueOf(longer.toMillis(), TimeUnit.MILLISECONDS));
-            until.thenRun(() -> set(properties, configured));
-        }
-
-        private static void set(DivisionProperties properties, TimeDuration max) {
-            try {
-                Field field = properties.getClass().getDeclaredField(FIELD);
-                field.setAccessible(true);
-                field.set(properties, max);
-            } catch (ReflectiveOperationException | RuntimeException e) {
-                LOG.warn(
-                        "cannot change the timeout of the first election, which may take longer: it stays at {}",
-                        properties.maxRpcTimeout(),
-                        e);
-            }
-        }
     }
 }

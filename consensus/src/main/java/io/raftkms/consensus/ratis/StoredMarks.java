@@ -4,16 +4,18 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ledger.MarkMove;
+import io.raftkms.consensus.ledger.MarkMoveKind;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.ledger.Transition;
-import io.raftkms.consensus.memory.LogPosition;
-import io.raftkms.consensus.memory.StartChecks.MemberStore;
-import io.raftkms.consensus.memory.Watermark.MarkChange;
-import io.raftkms.consensus.memory.Watermark.RestoredMark;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.MarkChangeKind;
+import io.raftkms.consensus.storage.MemberStore;
+import io.raftkms.consensus.storage.Watermark.MarkChange;
+import io.raftkms.consensus.storage.Watermark.RestoredMark;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.HashMap;
 import java.util.Map;
@@ -93,11 +95,11 @@ public final class StoredMarks implements LedgerStateMachine.MarkGuard {
         }
     }
 
-    private static MarkChange.Kind kind(MarkMove.Kind kind) {
+    private static MarkChangeKind kind(MarkMoveKind kind) {
         return switch (kind) {
-            case RESERVE -> MarkChange.Kind.RESERVE;
-            case ENROL -> MarkChange.Kind.ENROL;
-            case SET -> MarkChange.Kind.SET;
+            case RESERVE -> MarkChangeKind.RESERVE;
+            case ENROL -> MarkChangeKind.ENROL;
+            case SET -> MarkChangeKind.SET;
         };
     }
 

@@ -15,10 +15,10 @@ import java.util.Objects;
  * <tr><th>request<th>decision<th>the mark afterwards
  * <tr><td>a prevote for a block, after precommits for blocks at the two heights below, all over one connection<td>as for a
  *     confirmed mark at the end of the height below<td>confirmed
- * <tr><td>more than one height above the mark, or {@link Trust#NONE}<td>refuse<td>unconfirmed
+ * <tr><td>more than one height above the mark, or {@code Trust.NONE}<td>refuse<td>unconfirmed
  * <tr><td>a proposal, or a vote for a block<td>reserve<td>unconfirmed
  * <tr><td>a vote for nil at a height at which a vote for a block was reserved<td>reserve<td>unconfirmed
- * <tr><td>a vote for nil, {@link Trust#WAITING_CHAIN}, and at most one height above the first mark or above such a vote
+ * <tr><td>a vote for nil, {@code Trust.WAITING_CHAIN}, and at most one height above the first mark or above such a vote
  *     for a block<td>reserve<td>unconfirmed
  * <tr><td>any other vote for nil<td>refuse<td>unconfirmed
  * </table>
@@ -33,44 +33,7 @@ import java.util.Objects;
  * @param votedHeight the height of the last vote for a block that was reserved since; 0 for none
  * @param seen what the requests above the mark have shown
  */
-public record Doubt(Trust trust, long since, long firstHeight, long votedHeight, NodeEvidence seen) {
-    /** What may be signed before the chain has confirmed a mark. The number is part of the log's format. */
-    public enum Trust {
-        /** Nothing: the key has signed here before, and another signer may have had it since. */
-        NONE(1),
-        /** Votes for blocks right above the mark: a first enrolment from a state file or at a height. */
-        NEXT_BLOCK(2),
-        /** Votes for nil too: the chain is new, or an operator says that it is halted and waits for this validator. */
-        WAITING_CHAIN(3);
-
-        private final int number;
-
-        Trust(int number) {
-            this.number = number;
-        }
-
-        /** What the first mark of a key allows. A key that returns from a lost cluster is enrolled as paused. */
-        public static Trust in(Enrolment enrolment, boolean paused) {
-            if (paused) {
-                return NONE;
-            }
-            return enrolment instanceof Enrolment.NewChain ? WAITING_CHAIN : NEXT_BLOCK;
-        }
-
-        public int number() {
-            return number;
-        }
-
-        /** @throws IllegalArgumentException if no value has the number */
-        public static Trust ofNumber(int number) {
-            for (Trust trust : values()) {
-                if (trust.number == number) {
-                    return trust;
-                }
-            }
-            throw new IllegalArgumentException("no trust in a mark has number " + Integer.toUnsignedString(number));
-        }
-    }
+public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHeight, NodeEvidence seen) {
 
     public Doubt {
         Objects.requireNonNull(trust, "trust");
@@ -81,7 +44,7 @@ public record Doubt(Trust trust, long since, long firstHeight, long votedHeight,
     }
 
     /** The doubt in a mark that has just been set. */
-    static Doubt in(HeightRoundStep mark, Trust trust, long since) {
+    static Doubt in(HeightRoundStep mark, MarkTrust trust, long since) {
         return new Doubt(trust, since, mark.height(), 0, NodeEvidence.NONE);
     }
 
@@ -93,13 +56,13 @@ public record Doubt(Trust trust, long since, long firstHeight, long votedHeight,
     /** Whether a request above the mark may be signed before the mark is confirmed. */
     boolean allows(HeightRoundStep mark, Reservation request) {
         long height = request.at().height();
-        if (trust == Trust.NONE || height - mark.height() > 1) {
+        if (trust == MarkTrust.NONE || height - mark.height() > 1) {
             return false;
         }
         if (!request.isForNil() || height == votedHeight) {
             return true;
         }
-        return trust == Trust.WAITING_CHAIN && height - Math.max(firstHeight, votedHeight) <= 1;
+        return trust == MarkTrust.WAITING_CHAIN && height - Math.max(firstHeight, votedHeight) <= 1;
     }
 
     /** The doubt that remains after a request above the mark. */

@@ -121,7 +121,7 @@ public record KeyState(
      *
      * @param since as in {@link Doubt}
      */
-    public KeyState doubted(Doubt.Trust trust, long since) {
+    public KeyState doubted(MarkTrust trust, long since) {
         return with(Optional.of(Doubt.in(mark, trust, since)), Optional.empty());
     }
 

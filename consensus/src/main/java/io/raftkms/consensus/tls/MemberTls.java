@@ -1,10 +1,10 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.names.HostNames.HostConnection;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.HostConnection;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
 import java.io.IOException;
@@ -87,7 +87,8 @@ public final class MemberTls implements MemberCertificates {
      * @param refused is notified of rejected certificates of other members
      * @throws MemberFaultException with one of the {@code TLS_} faults
      */
-    public static MemberTls load(MemberSettings settings, String host, Clock clock, BiConsumer<MessageCode, String> refused)
+    public static MemberTls load(
+            MemberSettings settings, String host, Clock clock, BiConsumer<MessageCode, String> refused)
             throws MemberFaultException {
         return new MemberTls(
                 settings, host, clock, refused, TlsMaterial.read(settings, settings.tls(), host, clock.instant()));

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,8 +1,8 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.MemberTls.ClusterTrust;
 import io.raftkms.consensus.tls.MemberTls.ReplaceableKey;
 import java.security.cert.X509Certificate;

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.MessageCode;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
@@ -150,13 +150,11 @@ record TlsMaterial(
             Instant from = certificate.getNotBefore().toInstant();
             Instant until = certificate.getNotAfter().toInstant();
             if (now.isAfter(until)) {
-                throw fault(
-                        MessageCode.TLS_EXPIRED, "expired at " + until + "; issue a new one with the CA's key");
+                throw fault(MessageCode.TLS_EXPIRED, "expired at " + until + "; issue a new one with the CA's key");
             }
             if (now.isBefore(from)) {
                 throw fault(
-                        MessageCode.TLS_NOT_YET_VALID,
-                        "is valid from " + from + ", but this host's clock says " + now);
+                        MessageCode.TLS_NOT_YET_VALID, "is valid from " + from + ", but this host's clock says " + now);
             }
         }
 

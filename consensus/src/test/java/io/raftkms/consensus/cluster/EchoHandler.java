@@ -1,8 +1,8 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.ClusterMember.PeerHandler;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.peer.PeerHandler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;

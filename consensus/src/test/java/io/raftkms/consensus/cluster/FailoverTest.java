@@ -3,7 +3,6 @@ package io.raftkms.consensus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;

@@ -3,14 +3,15 @@ package io.raftkms.consensus.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.Silence;
-import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
+import io.raftkms.consensus.peer.PeerCallException;
+import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.GroupLayout;
-import io.raftkms.consensus.ratis.Roster.PeerMethods;
+import io.raftkms.consensus.ratis.PeerMethods;
 import io.raftkms.consensus.tls.MemberTls;
 import io.raftkms.consensus.tls.RelayTls;
 import java.nio.file.Path;

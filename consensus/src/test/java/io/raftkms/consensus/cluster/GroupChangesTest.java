@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkms.consensus.GroupConfiguration;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
+import io.raftkms.consensus.RaftRole;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -30,7 +30,7 @@ class GroupChangesTest {
         leaderships.add(() -> {
             throw new IllegalStateException("the division is closed");
         });
-        leaderships.add(() -> new Leadership(Leadership.Role.FOLLOWER, Optional.empty(), 1, false));
+        leaderships.add(() -> new Leadership(RaftRole.FOLLOWER, Optional.empty(), 1, false));
 
         assertThat(failure())
                 .isInstanceOfSatisfying(

@@ -1,22 +1,21 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.FailStop;
 import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.RecordedFailStop;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
-import io.raftkms.consensus.memory.DataDirectory;
-import io.raftkms.consensus.memory.PeersFile;
-import io.raftkms.consensus.memory.PeersFile.PeerRecord;
-import io.raftkms.consensus.memory.RunRecord;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.PeerRecord;
+import io.raftkms.consensus.storage.PeersFile;
+import io.raftkms.consensus.storage.RunRecord;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +56,7 @@ class HelloTest {
         cluster.stop(ids.get(1));
         RatisClusterMember again = cluster.start(ids.get(1));
         TestCluster.patiently().until(() -> first.waitingFor().orElse("").contains("c (no answer"));
-        assertThat(first.leadership().role()).isEqualTo(Leadership.Role.STARTING);
+        assertThat(first.leadership().role()).isEqualTo(RaftRole.STARTING);
 
         cluster.start(ids.get(2));
 
@@ -132,7 +131,8 @@ class HelloTest {
 
         TestCluster.patiently()
                 .until(() -> cluster.faults.get(restored).faults().stream()
-                        .anyMatch(fault -> fault == MessageCode.HELLO_START_SUPERSEDED || fault == MessageCode.HELLO_STATE_OLD));
+                        .anyMatch(fault ->
+                                fault == MessageCode.HELLO_START_SUPERSEDED || fault == MessageCode.HELLO_STATE_OLD));
         assertThat(cluster.member(restored).caughtUp()).isFalse();
     }
 

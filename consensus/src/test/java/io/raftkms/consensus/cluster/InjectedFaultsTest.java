@@ -1,11 +1,11 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.rule.Ask;
 import java.io.IOException;
@@ -179,7 +179,8 @@ class InjectedFaultsTest {
 
         assertThat(leader.transferLeadership(Optional.of(next), LONG)).succeedsWithin(LONG);
 
-        TestCluster.patiently().until(() -> cluster.faults.get(broken).faults().contains(MessageCode.DISK_WRITE_FAILED));
+        TestCluster.patiently()
+                .until(() -> cluster.faults.get(broken).faults().contains(MessageCode.DISK_WRITE_FAILED));
     }
 
     @Test

@@ -1,14 +1,13 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkms.consensus.GroupConfiguration;
-import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.nio.charset.StandardCharsets;
@@ -348,7 +347,7 @@ class MembershipTest extends OwnCluster {
     }
 
     private boolean listens(MemberId listener) {
-        return cluster.member(listener).leadership().role() == Leadership.Role.LISTENER;
+        return cluster.member(listener).leadership().role() == RaftRole.LISTENER;
     }
 
     private void awaitListening(MemberId listener) {

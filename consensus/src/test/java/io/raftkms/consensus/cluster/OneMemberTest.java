@@ -1,11 +1,10 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.nio.file.Path;

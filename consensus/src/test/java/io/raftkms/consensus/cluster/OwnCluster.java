@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.raftkms.consensus.GroupConfiguration;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.nio.file.Path;
 import org.apache.ratis.util.SizeInBytes;

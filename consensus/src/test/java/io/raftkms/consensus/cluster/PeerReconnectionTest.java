@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.Silence;
+import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.tls.MemberTls;
 import java.io.IOException;
 import java.net.InetAddress;

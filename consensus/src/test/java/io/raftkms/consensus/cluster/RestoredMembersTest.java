@@ -1,12 +1,11 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.GroupStatus.Leadership;
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.io.IOException;
@@ -59,7 +58,7 @@ class RestoredMembersTest {
                         .allMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.HELLO_STATE_OLD)));
         assertThat(cluster.faults.get(healthy).faults()).isEmpty();
         assertThat(member.waitingFor().orElseThrow()).contains("it must not run itself");
-        assertThat(member.leadership().role()).isEqualTo(Leadership.Role.STARTING);
+        assertThat(member.leadership().role()).isEqualTo(RaftRole.STARTING);
     }
 
     @Test
@@ -74,7 +73,8 @@ class RestoredMembersTest {
 
         RatisClusterMember member = cluster.start(healthy);
 
-        TestCluster.patiently().until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
+        TestCluster.patiently()
+                .until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
         assertThat(cluster.faults.get(healthy).details())
                 .anyMatch(detail -> detail.startsWith("The leader's log differs from entry "));
         assertThat(member.caughtUp()).isFalse();

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.GroupStatus.Leadership;
+import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.cluster.ClusterMember.PeerCallException;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
-import io.raftkms.consensus.cluster.ClusterMember.TransferException;
+import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.peer.PeerCallException;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +53,7 @@ class RunningClusterTest {
                         .allSatisfy(member ->
                                 assertThat(member.leadership().leader()).contains(leader)));
         assertThat(cluster.members())
-                .filteredOn(member -> member.leadership().role() == Leadership.Role.LEADER)
+                .filteredOn(member -> member.leadership().role() == RaftRole.LEADER)
                 .hasSize(1);
     }
 
@@ -273,7 +272,7 @@ class RunningClusterTest {
         assertThat(status.members())
                 .filteredOn(member -> !member.id().equals(leader.self()))
                 .allSatisfy(member -> {
-                    assertThat(member.role()).isEqualTo(Leadership.Role.FOLLOWER);
+                    assertThat(member.role()).isEqualTo(RaftRole.FOLLOWER);
                     assertThat(member.matchIndex()).isPresent();
                     assertThat(member.lastHeard()).isPresent();
                 });

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import java.util.Optional;

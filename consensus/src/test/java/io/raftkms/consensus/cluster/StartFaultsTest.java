@@ -1,6 +1,5 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.io.IOException;
@@ -72,7 +72,8 @@ class StartFaultsTest extends OwnCluster {
         Files.deleteIfExists(lock);
         Files.createDirectory(lock);
 
-        assertFault(MessageCode.RAFT_START_FAILED, cluster.settings(self)).hasMessageStartingWith("Raft did not start: ");
+        assertFault(MessageCode.RAFT_START_FAILED, cluster.settings(self))
+                .hasMessageStartingWith("Raft did not start: ");
 
         Files.delete(lock);
         assertStartsOnceItIsMended();
@@ -140,7 +141,8 @@ class StartFaultsTest extends OwnCluster {
     @Test
     void addressOfAnotherHostAndUnknownName() {
         for (String bind : List.of("192.0.2.1", "no-such-host.invalid")) {
-            assertFault(MessageCode.ADDRESS_UNUSABLE, boundTo(bind)).hasMessageContaining(" cannot be bound on " + bind);
+            assertFault(MessageCode.ADDRESS_UNUSABLE, boundTo(bind))
+                    .hasMessageContaining(" cannot be bound on " + bind);
         }
         assertStartsOnceItIsMended();
     }

@@ -1,27 +1,25 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.RecordedFailStop;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
-import io.raftkms.consensus.cluster.GroupChange.GroupChangeException;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.memory.DataDirectory;
-import io.raftkms.consensus.memory.Identity;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.Identity;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import java.io.IOException;

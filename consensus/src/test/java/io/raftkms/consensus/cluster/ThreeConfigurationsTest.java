@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
-import io.raftkms.consensus.cluster.ClusterMember.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;

@@ -1,12 +1,12 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -176,8 +176,7 @@ class TlsLifeTest extends OwnCluster {
 
         assertThatThrownBy(renewed.certificates()::prepareReload)
                 .isInstanceOfSatisfying(
-                        MemberFaultException.class,
-                        e -> assertThat(e.fault()).isEqualTo(MessageCode.TLS_REVOKED));
+                        MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(MessageCode.TLS_REVOKED));
     }
 
     @Test

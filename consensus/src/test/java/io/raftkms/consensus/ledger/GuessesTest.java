@@ -70,7 +70,7 @@ class GuessesTest {
         ByteString guessed = precommit(5, 0, 'A').signBytes(CHAIN);
         assertThat(Asks.released(((Answer.Decided) asked.answer()).decision())).contains(guessed);
         assertThat(asked.moved())
-                .contains(new MarkMove(KEY, precommit(5, 0, 'A').position(), guessed, MarkMove.Kind.RESERVE));
+                .contains(new MarkMove(KEY, precommit(5, 0, 'A').position(), guessed, MarkMoveKind.RESERVE));
         assertThat(key().guesses()).isEmpty();
         assertThat(ask(precommit(5, 0, 'A'))).isEqualTo("REUSE");
     }

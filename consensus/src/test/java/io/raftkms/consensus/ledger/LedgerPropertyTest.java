@@ -270,7 +270,7 @@ class LedgerPropertyTest {
             if (decision instanceof Decision.Reserve) {
                 assertThat(preview).isEmpty();
                 assertThat(transition.moved())
-                        .contains(new MarkMove(key, ask.position(), request.signBytes(), MarkMove.Kind.RESERVE));
+                        .contains(new MarkMove(key, ask.position(), request.signBytes(), MarkMoveKind.RESERVE));
                 assertThat(state.key(key).orElseThrow().mark()).isEqualTo(ask.position());
             } else {
                 assertThat(transition.moved()).isEmpty();

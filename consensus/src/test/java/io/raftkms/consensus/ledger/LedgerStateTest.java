@@ -49,7 +49,7 @@ class LedgerStateTest {
 
         HeightRoundStep mark = HeightRoundStep.endOf(39);
         assertThat(transition.answer()).isEqualTo(new Answer.Enrolled(mark, false));
-        assertThat(transition.moved()).contains(new MarkMove(KEY, mark, ByteString.EMPTY, MarkMove.Kind.ENROL));
+        assertThat(transition.moved()).contains(new MarkMove(KEY, mark, ByteString.EMPTY, MarkMoveKind.ENROL));
         assertThat(transition.next().key(KEY)).contains(KeyState.enrolled(KEY, new Enrolment.NewChain(40)));
     }
 
@@ -59,7 +59,7 @@ class LedgerStateTest {
         Transition transition = enrol(LedgerState.EMPTY, KEY, floor(last.at(), last.signBytes()));
 
         assertThat(transition.answer()).isEqualTo(new Answer.Enrolled(last.at(), false));
-        assertThat(transition.moved()).contains(new MarkMove(KEY, last.at(), last.signBytes(), MarkMove.Kind.ENROL));
+        assertThat(transition.moved()).contains(new MarkMove(KEY, last.at(), last.signBytes(), MarkMoveKind.ENROL));
         assertThat(decision(
                         reserve(transition.next(), KEY, precommit(20, 1, 'A').at(9))))
                 .isEqualTo(new Decision.Reuse(last.at(), last.signBytes()));
@@ -171,7 +171,7 @@ class LedgerStateTest {
                         KEY,
                         precommit(5, 0, 'B').position(),
                         precommit(5, 0, 'B').signBytes("chain-a"),
-                        MarkMove.Kind.RESERVE));
+                        MarkMoveKind.RESERVE));
         assertThat(conflict.moved()).isEmpty();
         assertThat(conflict.next()).isSameAs(SIGNED);
         assertThat(decision(conflict))

@@ -49,7 +49,7 @@ class LifeCycleTest {
         Transition transition = apply(new Command.Raise(KEY, floor(last)));
 
         assertThat(transition.moved())
-                .contains(new MarkMove(KEY, last.position(), last.signBytes(CHAIN), MarkMove.Kind.SET));
+                .contains(new MarkMove(KEY, last.position(), last.signBytes(CHAIN), MarkMoveKind.SET));
         assertThat(decide(last.at(9))).isEqualTo(new Decision.Reuse(last.position(), last.signBytes(CHAIN)));
         assertThat(apply(new Command.Raise(KEY, floor(last))).answer())
                 .isEqualTo(new Answer.Raised(last.position(), true));
@@ -198,7 +198,7 @@ class LifeCycleTest {
 
         assertThat(transition.answer()).isEqualTo(new Answer.Sealed(highest.position(), false));
         assertThat(transition.moved())
-                .contains(new MarkMove(KEY, highest.position(), highest.signBytes(CHAIN), MarkMove.Kind.SET));
+                .contains(new MarkMove(KEY, highest.position(), highest.signBytes(CHAIN), MarkMoveKind.SET));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.NodeEvidence;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -144,7 +145,7 @@ class MarksInDoubtTest {
         assertThat(ask(prevote(19, 0, 'A'))).isEqualTo("HEIGHT_REGRESSION");
         assertThat(ask(prevote(20, 0, 'A'))).isEqualTo("ROUND_REGRESSION");
         assertThat(ask(prevote(21, 0, NIL))).isEqualTo(REFUSED);
-        assertThat(key().doubt()).contains(new Doubt(Doubt.Trust.NEXT_BLOCK, 0, 20, 0, NodeEvidence.NONE));
+        assertThat(key().doubt()).contains(new Doubt(MarkTrust.NEXT_BLOCK, 0, 20, 0, NodeEvidence.NONE));
     }
 
     /** The one that asks second must not hide the first. */
@@ -255,7 +256,7 @@ class MarksInDoubtTest {
         apply(new Command.FinalizeUpgrade(3));
 
         assertThat(key().doubt()).isEmpty();
-        assertThat(state.key(unused).flatMap(KeyState::doubt).map(Doubt::trust)).contains(Doubt.Trust.NEXT_BLOCK);
+        assertThat(state.key(unused).flatMap(KeyState::doubt).map(Doubt::trust)).contains(MarkTrust.NEXT_BLOCK);
     }
 
     @Test

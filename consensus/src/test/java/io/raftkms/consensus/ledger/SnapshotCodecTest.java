@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.raftkms.consensus.ledger.SnapshotFormatException.Reason;
 import io.raftkms.consensus.rule.Ask;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyState;
@@ -63,8 +62,9 @@ class SnapshotCodecTest {
             for (int bit = 0; bit < 8; bit++) {
                 byte[] damaged = BYTES.clone();
                 damaged[place] ^= (byte) (1 << bit);
-                Reason expected =
-                        place < 8 ? Reason.NOT_A_SNAPSHOT : place < 12 ? Reason.UNKNOWN_VERSION : Reason.DAMAGED;
+                SnapshotDefect expected = place < 8
+                        ? SnapshotDefect.NOT_A_SNAPSHOT
+                        : place < 12 ? SnapshotDefect.UNKNOWN_VERSION : SnapshotDefect.DAMAGED;
 
                 assertThat(refusal(damaged)).as("byte %d bit %d", place, bit).isEqualTo(expected);
             }
@@ -74,15 +74,15 @@ class SnapshotCodecTest {
     @Test
     void refusesEveryOtherLength() {
         for (int length = 0; length < BYTES.length; length++) {
-            Reason expected = length < 8 ? Reason.NOT_A_SNAPSHOT : Reason.DAMAGED;
+            SnapshotDefect expected = length < 8 ? SnapshotDefect.NOT_A_SNAPSHOT : SnapshotDefect.DAMAGED;
 
             assertThat(refusal(Arrays.copyOf(BYTES, length)))
                     .as("length %d", length)
                     .isEqualTo(expected);
         }
-        assertThat(refusal(Arrays.copyOf(BYTES, BYTES.length + 1))).isEqualTo(Reason.DAMAGED);
+        assertThat(refusal(Arrays.copyOf(BYTES, BYTES.length + 1))).isEqualTo(SnapshotDefect.DAMAGED);
         assertThat(refusal(Arrays.copyOf(BYTES, SnapshotCodec.MAX_SNAPSHOT_BYTES + 1)))
-                .isEqualTo(Reason.DAMAGED);
+                .isEqualTo(SnapshotDefect.DAMAGED);
     }
 
     @Test
@@ -94,7 +94,7 @@ class SnapshotCodecTest {
         // The longest allowed length, but the bytes are not a snapshot.
         assertThatThrownBy(() -> SnapshotCodec.decode(Arrays.copyOf(BYTES, 32 << 20)))
                 .hasMessageContaining("checksum");
-        assertThat(refusal(sealed(Arrays.copyOf(BYTES, 64)))).isEqualTo(Reason.MALFORMED);
+        assertThat(refusal(sealed(Arrays.copyOf(BYTES, 64)))).isEqualTo(SnapshotDefect.MALFORMED);
     }
 
     @Test
@@ -102,7 +102,7 @@ class SnapshotCodecTest {
         byte[] later = Arrays.copyOf(BYTES, 12);
         later[11] = 2;
 
-        assertThat(refusal(later)).isEqualTo(Reason.UNKNOWN_VERSION);
+        assertThat(refusal(later)).isEqualTo(SnapshotDefect.UNKNOWN_VERSION);
     }
 
     @Test
@@ -114,7 +114,7 @@ class SnapshotCodecTest {
                 .hasMessage("snapshot of format version 2; this program knows 1")
                 .isInstanceOfSatisfying(
                         SnapshotFormatException.class,
-                        e -> assertThat(e.reason()).isEqualTo(Reason.UNKNOWN_VERSION));
+                        e -> assertThat(e.reason()).isEqualTo(SnapshotDefect.UNKNOWN_VERSION));
     }
 
     @Test
@@ -122,7 +122,7 @@ class SnapshotCodecTest {
         byte[] later = SnapshotCodec.encode(LedgerState.EMPTY, 2, 7);
         later[33] = 5;
 
-        assertThat(refusal(sealed(later))).isEqualTo(Reason.UNKNOWN_VERSION);
+        assertThat(refusal(sealed(later))).isEqualTo(SnapshotDefect.UNKNOWN_VERSION);
     }
 
     @Test
@@ -134,7 +134,7 @@ class SnapshotCodecTest {
                 .hasMessage("snapshot has a state of " + (BYTES.length - 64) + " bytes, not 0")
                 .isInstanceOfSatisfying(
                         SnapshotFormatException.class,
-                        e -> assertThat(e.reason()).isEqualTo(Reason.MALFORMED));
+                        e -> assertThat(e.reason()).isEqualTo(SnapshotDefect.MALFORMED));
     }
 
     @Test
@@ -144,8 +144,8 @@ class SnapshotCodecTest {
         byte[] index = BYTES.clone();
         ByteBuffer.wrap(index).putLong(20, -1);
 
-        assertThat(refusal(sealed(term))).isEqualTo(Reason.MALFORMED);
-        assertThat(refusal(sealed(index))).isEqualTo(Reason.MALFORMED);
+        assertThat(refusal(sealed(term))).isEqualTo(SnapshotDefect.MALFORMED);
+        assertThat(refusal(sealed(index))).isEqualTo(SnapshotDefect.MALFORMED);
         assertThatThrownBy(() -> SnapshotCodec.encode(STATE, 0, -1)).isInstanceOf(IllegalArgumentException.class);
     }
 
@@ -190,11 +190,11 @@ class SnapshotCodecTest {
             assertThat(SnapshotCodec.encode(read.state(), read.term(), read.index()))
                     .isEqualTo(bytes);
         } catch (SnapshotFormatException e) {
-            assertThat(e.reason()).isIn(Reason.MALFORMED, Reason.UNKNOWN_VERSION);
+            assertThat(e.reason()).isIn(SnapshotDefect.MALFORMED, SnapshotDefect.UNKNOWN_VERSION);
         }
     }
 
-    private static Reason refusal(byte[] bytes) {
+    private static SnapshotDefect refusal(byte[] bytes) {
         return catchThrowableOfType(SnapshotFormatException.class, () -> SnapshotCodec.decode(bytes))
                 .reason();
     }

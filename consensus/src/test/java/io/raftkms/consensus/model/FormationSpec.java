@@ -1,8 +1,8 @@
 package io.raftkms.consensus.model;
 
-import io.raftkms.consensus.memory.FormationDecisions.Kind;
-import io.raftkms.consensus.memory.FormationDecisions.Next;
-import io.raftkms.consensus.memory.HelloRule.HelloVerdict;
+import io.raftkms.consensus.hello.FormationDecisions.Kind;
+import io.raftkms.consensus.hello.FormationDecisions.Next;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
 import java.util.Optional;
 import java.util.Set;
 

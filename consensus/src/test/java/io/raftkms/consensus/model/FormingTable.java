@@ -1,16 +1,16 @@
 package io.raftkms.consensus.model;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.memory.FormationDecisions;
-import io.raftkms.consensus.memory.FormationDecisions.Heard;
-import io.raftkms.consensus.memory.FormationDecisions.Kind;
-import io.raftkms.consensus.memory.FormationDecisions.Next;
-import io.raftkms.consensus.memory.HelloMessages.DurableState;
-import io.raftkms.consensus.memory.HelloMessages.HelloFacts;
-import io.raftkms.consensus.memory.HelloRule;
-import io.raftkms.consensus.memory.HelloRule.HelloVerdict;
-import io.raftkms.consensus.memory.HelloRule.MembershipRole;
-import io.raftkms.consensus.memory.PeersFile;
+import io.raftkms.consensus.hello.FormationDecisions;
+import io.raftkms.consensus.hello.FormationDecisions.Heard;
+import io.raftkms.consensus.hello.FormationDecisions.Kind;
+import io.raftkms.consensus.hello.FormationDecisions.Next;
+import io.raftkms.consensus.hello.HelloMessages.DurableState;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.hello.HelloRule;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
+import io.raftkms.consensus.hello.MembershipRole;
+import io.raftkms.consensus.storage.PeersFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;

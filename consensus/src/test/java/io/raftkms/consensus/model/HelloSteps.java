@@ -1,6 +1,6 @@
 package io.raftkms.consensus.model;
 
-import io.raftkms.consensus.memory.HelloRule.HelloReason;
+import io.raftkms.consensus.hello.HelloRule.HelloReason;
 import io.raftkms.consensus.model.Bounds.Option;
 import io.raftkms.consensus.model.Spec.Steps;
 import java.util.Arrays;

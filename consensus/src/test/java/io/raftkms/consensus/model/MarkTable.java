@@ -1,6 +1,6 @@
 package io.raftkms.consensus.model;
 
-import io.raftkms.consensus.memory.LogPosition;
+import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,7 @@
 package io.raftkms.consensus.model;
 
-import io.raftkms.consensus.memory.LogPosition;
 import io.raftkms.consensus.model.MarkTable.MarkRecord;
+import io.raftkms.consensus.storage.LogPosition;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 
 /** A member's watermark and run.json, with the same rules as {@code Watermark} and {@code LogScan}. */

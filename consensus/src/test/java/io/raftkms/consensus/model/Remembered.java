@@ -1,15 +1,15 @@
 package io.raftkms.consensus.model;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.memory.HelloMessages.DurableState;
-import io.raftkms.consensus.memory.HelloMessages.HelloFacts;
-import io.raftkms.consensus.memory.HelloRule;
-import io.raftkms.consensus.memory.HelloRule.HelloReason;
-import io.raftkms.consensus.memory.HelloRule.HelloVerdict;
-import io.raftkms.consensus.memory.HelloRule.MembershipRole;
-import io.raftkms.consensus.memory.LogPosition;
-import io.raftkms.consensus.memory.PeersFile;
-import io.raftkms.consensus.memory.PeersFile.PeerRecord;
+import io.raftkms.consensus.hello.HelloMessages.DurableState;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.hello.HelloRule;
+import io.raftkms.consensus.hello.HelloRule.HelloReason;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
+import io.raftkms.consensus.hello.MembershipRole;
+import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.PeerRecord;
+import io.raftkms.consensus.storage.PeersFile;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,25 @@
 package io.raftkms.consensus.model;
 
-import static io.raftkms.consensus.model.Safeguard.*;
+import static io.raftkms.consensus.model.Safeguard.DECIDED_AT_APPLY;
+import static io.raftkms.consensus.model.Safeguard.FORCED_BEFORE_ACKNOWLEDGED;
+import static io.raftkms.consensus.model.Safeguard.FRESH_RUNS;
+import static io.raftkms.consensus.model.Safeguard.HELLO_REFUSES_NEW_DISK;
+import static io.raftkms.consensus.model.Safeguard.HELLO_REFUSES_OLD_LOG;
+import static io.raftkms.consensus.model.Safeguard.HELLO_REFUSES_OLD_VOTE;
+import static io.raftkms.consensus.model.Safeguard.LEADER_FORCED_BEFORE_COUNTED;
+import static io.raftkms.consensus.model.Safeguard.LOG_COMPARED_IN_VOTE;
+import static io.raftkms.consensus.model.Safeguard.ONE_AT_A_TIME;
+import static io.raftkms.consensus.model.Safeguard.ONLY_OWN_GUESS_SIGNED;
+import static io.raftkms.consensus.model.Safeguard.OWN_FILES_COMPARED;
+import static io.raftkms.consensus.model.Safeguard.REFUSAL_OUTWEIGHS;
+import static io.raftkms.consensus.model.Safeguard.RESERVED_BYTES_SIGNED;
+import static io.raftkms.consensus.model.Safeguard.RETURNED_GUESS_NOT_SIGNED;
+import static io.raftkms.consensus.model.Safeguard.REWRITTEN_AT_START;
+import static io.raftkms.consensus.model.Safeguard.SIGNED_AFTER_COMMIT;
+import static io.raftkms.consensus.model.Safeguard.SIGNED_GUESS_NOT_RETURNED;
+import static io.raftkms.consensus.model.Safeguard.SNAPSHOT_KEEPS_MARK;
+import static io.raftkms.consensus.model.Safeguard.SNAPSHOT_KEEPS_RESERVATIONS;
+import static io.raftkms.consensus.model.Safeguard.VOTE_FORCED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.model.Bounds.Option;

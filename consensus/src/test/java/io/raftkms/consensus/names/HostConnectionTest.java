@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.cluster.FreePorts;
-import io.raftkms.consensus.names.HostNames.HostConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -2,7 +2,6 @@ package io.raftkms.consensus.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.names.HostNames.JavaNameCache;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

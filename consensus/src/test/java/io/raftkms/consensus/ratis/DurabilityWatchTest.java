@@ -3,10 +3,8 @@ package io.raftkms.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.memory.HelloMessages.DurableState;
-import io.raftkms.consensus.memory.LogPosition;
-import io.raftkms.consensus.ratis.DurabilityWatch.Acknowledgements;
-import io.raftkms.consensus.ratis.DurabilityWatch.DiskFacts;
+import io.raftkms.consensus.hello.HelloMessages.DurableState;
+import io.raftkms.consensus.storage.LogPosition;
 import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;

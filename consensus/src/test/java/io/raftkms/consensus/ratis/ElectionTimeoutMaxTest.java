@@ -2,7 +2,6 @@ package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.ratis.RatisProperties.ElectionTimeoutMax;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

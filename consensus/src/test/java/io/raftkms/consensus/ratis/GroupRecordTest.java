@@ -1,11 +1,10 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.consensus.memory.GroupFile;
-import io.raftkms.consensus.ratis.LedgerStateMachine.GroupRecord;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.GroupFile;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,6 @@ package io.raftkms.consensus.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.ratis.DivisionView.LeaderContact;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.raftkms.consensus.names.HostNames;
-import io.raftkms.consensus.ratis.Roster.PeerMethods;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -2,7 +2,6 @@ package io.raftkms.consensus.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.consensus.memory.DurableVoteRpc.VoteGracePeriod;
 import io.raftkms.consensus.ratis.RaftGate.PreVoteInterceptor;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.TestCluster;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
-import io.raftkms.consensus.ratis.RatisProperties.SettingAssertions;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.conf.RaftProperties;

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.ratis;
 
-import io.raftkms.signer.common.message.MessageCode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.RecordedFailStop;
@@ -8,6 +7,7 @@ import io.raftkms.consensus.cluster.TestCluster;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotFiles;
 import io.raftkms.consensus.ratis.LedgerSnapshots.SnapshotWriter;
 import io.raftkms.consensus.rule.Ask;

@@ -1,9 +1,9 @@
 package io.raftkms.consensus.rule;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;

@@ -5,8 +5,6 @@ import static java.util.Map.entry;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.ConsensusAddress.PublicKeyText;
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.KeyText.ForeignText;

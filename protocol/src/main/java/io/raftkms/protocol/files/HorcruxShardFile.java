@@ -3,7 +3,6 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.KeyText.ForeignText;

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.privval.PrintableText;
 import java.io.IOException;

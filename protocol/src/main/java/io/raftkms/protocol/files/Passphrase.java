@@ -1,6 +1,5 @@
 package io.raftkms.protocol.files;
 
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Sha256;
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -19,11 +18,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.bouncycastle.crypto.InvalidCipherTextException;
-import org.bouncycastle.crypto.generators.SCrypt;
-import org.bouncycastle.crypto.modes.ChaCha20Poly1305;
-import org.bouncycastle.crypto.params.AEADParameters;
-import org.bouncycastle.crypto.params.KeyParameter;
 
 /**
  * The file of {@code [[providers.threshold]]}, as JSON. It has one member's share of a key; two or more generations of it
@@ -40,7 +34,7 @@ public record ShareFile(
         ConsensusPublicKey publicKey, int threshold, int index, Optional<ByteString> salt, ByteString secret) {
     private static final String FORMAT = "raftkms-key-share";
     private static final int VERSION = 1;
-    private static final int NONCE_BYTES = 12;
+    static final int NONCE_BYTES = 12;
 
     /** Whether the content of a file is a share file, damaged or not. */
     public static boolean isShareFile(byte[] content) {
@@ -54,7 +48,11 @@ public record ShareFile(
      * @param lock encrypts them
      */
     public static ShareFile of(
-            ConsensusPublicKey key, int threshold, List<KeyShare> shares, Optional<Lock> lock, SecureRandom random) {
+            ConsensusPublicKey key,
+            int threshold,
+            List<KeyShare> shares,
+            Optional<ShareLock> lock,
+            SecureRandom random) {
         int index = shares.isEmpty() ? 0 : shares.get(0).index();
         ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 1 + Byte.MAX_VALUE) + Sha256.BYTES);
         for (KeyShare share : shares) {
@@ -70,7 +68,7 @@ public record ShareFile(
         ByteString secret = lock.map(one -> one.encrypt(bytes, random)).orElseGet(() -> ByteString.copyFrom(bytes));
         Arrays.fill(plain.array(), (byte) 0);
         Arrays.fill(bytes, (byte) 0);
-        return new ShareFile(key, threshold, index, lock.map(Lock::salt), secret);
+        return new ShareFile(key, threshold, index, lock.map(ShareLock::salt), secret);
     }
 
     /** The content of the file; the caller wipes it. */
@@ -121,7 +119,7 @@ public record ShareFile(
      * @return in the order in which they were given
      * @throws FileFormatException with {@link Problem#WRONG_PASSPHRASE} if the lock does not open it
      */
-    public List<KeyShare> shares(Optional<Lock> lock) throws FileFormatException {
+    public List<KeyShare> shares(Optional<ShareLock> lock) throws FileFormatException {
         byte[] plain = salt.isPresent() ? lock.orElseThrow().decrypt(secret) : secret.toByteArray();
         try {
             int length = plain.length - Sha256.BYTES;
@@ -156,7 +154,7 @@ public record ShareFile(
         return digest.digest();
     }
 
-    private static FileFormatException damaged() {
+    static FileFormatException damaged() {
         return new FileFormatException(
                 FileKind.KEY_SHARE,
                 Problem.MALFORMED,
@@ -181,71 +179,5 @@ public record ShareFile(
     @Override
     public String toString() {
         return "ShareFile[index " + index + "]";
-    }
-
-    /** The key that a passphrase gives for one salt. A member keeps it, so that it can store a refreshed share. */
-    public static final class Lock {
-        private static final int SALT_BYTES = 16;
-        private static final int KEY_BYTES = 32;
-        private static final int TAG_BITS = 128;
-
-        private final ByteString salt;
-        private final KeyParameter key;
-
-        /** @param passphrase stays the caller's */
-        public Lock(Passphrase passphrase, ByteString salt) {
-            byte[] typed = passphrase.copy();
-            this.salt = salt;
-            this.key = new KeyParameter(SCrypt.generate(typed, salt.toByteArray(), 1 << 14, 8, 1, KEY_BYTES));
-            Arrays.fill(typed, (byte) 0);
-        }
-
-        /** For a new file. */
-        public static Lock random(Passphrase passphrase, SecureRandom random) {
-            byte[] salt = new byte[SALT_BYTES];
-            random.nextBytes(salt);
-            return new Lock(passphrase, ByteString.copyFrom(salt));
-        }
-
-        public ByteString salt() {
-            return salt;
-        }
-
-        private ByteString encrypt(byte[] plain, SecureRandom random) {
-            byte[] nonce = new byte[NONCE_BYTES];
-            random.nextBytes(nonce);
-            try {
-                return ByteString.copyFrom(nonce).concat(ByteString.copyFrom(apply(true, nonce, plain)));
-            } catch (InvalidCipherTextException e) {
-                throw new IllegalStateException("only a decryption checks the tag", e);
-            }
-        }
-
-        private byte[] decrypt(ByteString secret) throws FileFormatException {
-            if (secret.size() < NONCE_BYTES + TAG_BITS / Byte.SIZE) {
-                throw damaged();
-            }
-            try {
-                return apply(
-                        false,
-                        secret.substring(0, NONCE_BYTES).toByteArray(),
-                        secret.substring(NONCE_BYTES).toByteArray());
-            } catch (InvalidCipherTextException e) {
-                throw new FileFormatException(
-                        FileKind.KEY_SHARE,
-                        Problem.WRONG_PASSPHRASE,
-                        "",
-                        "a passphrase that does not open it, or a file that was changed",
-                        "the passphrase with which it was encrypted");
-            }
-        }
-
-        private byte[] apply(boolean encrypt, byte[] nonce, byte[] in) throws InvalidCipherTextException {
-            ChaCha20Poly1305 cipher = new ChaCha20Poly1305();
-            cipher.init(encrypt, new AEADParameters(key, TAG_BITS, nonce));
-            byte[] out = new byte[cipher.getOutputSize(in.length)];
-            cipher.doFinal(out, cipher.processBytes(in, 0, in.length, out, 0));
-            return out;
-        }
     }
 }

@@ -3,14 +3,12 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
-import io.raftkms.protocol.files.FileFormatException.FileKind;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile.Signed;
 import io.raftkms.protocol.privval.PrintableText;
-import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.Step;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
@@ -369,74 +367,6 @@ public sealed interface StateFile {
 
         private static String upperHex(ByteString bytes) {
             return HexFormat.of().withUpperCase().formatHex(bytes.toByteArray());
-        }
-    }
-
-    /** What can be imported from a state file for one key on one chain. */
-    public sealed interface ImportedState {
-        /**
-         * The file's signature verifies for its sign bytes under the key, and the sign bytes are for this chain and the
-         * file's position. They become a mark whose bytes may be signed again.
-         */
-        record Reusable(HeightRoundStep at, ByteString signBytes) implements ImportedState {}
-
-        /**
-         * Only the position can be imported, as a floor: the file has no sign bytes, or they prove nothing.
-         *
-         * @param at the file's position
-         * @param why why the sign bytes cannot be kept, worded as the end of a sentence
-         */
-        record FloorOnly(HeightRoundStep at, String why) implements ImportedState {}
-
-        /**
-         * The file contradicts the key, the chain or itself, so its position says nothing about what this key signed.
-         * The import is refused: every validator has a file of this name, and a foreign position can be far below the
-         * key's own.
-         *
-         * @param why as the end of a sentence about the file
-         */
-        record Foreign(String why) implements ImportedState {}
-
-        /**
-         * Height 0: nothing was signed, so there is no mark. The import is refused; the operator should use {@code
-         * --new-chain}.
-         */
-        record NothingSigned() implements ImportedState {}
-
-        static ImportedState of(StateFile file, String chainId, ConsensusPublicKey key) {
-            if (file.at().height() == 0) {
-                return new NothingSigned();
-            }
-            if (file.last().isPresent()) {
-                return ofSigned(file, file.last().get(), chainId, key);
-            }
-            return new FloorOnly(file.at(), "the " + file.kind() + " holds no sign bytes");
-        }
-
-        private static ImportedState ofSigned(StateFile file, Signed last, String chainId, ConsensusPublicKey key) {
-            boolean verified = SignatureVerifier.of(key).verifies(last.signBytes(), last.signature());
-            if (!verified && !(file instanceof HorcruxStateFile)) {
-                return new Foreign("its last signature is not by key " + ConsensusAddress.of(key)
-                        + ": it is the file of another validator, or was changed");
-            }
-            Optional<CanonicalMessage> message = CanonicalMessage.parse(last.signBytes());
-            Optional<HeightRoundStep> signedAt = message.flatMap(CanonicalMessage::at);
-            if (signedAt.isEmpty()) {
-                return new FloorOnly(file.at(), "its sign bytes are no vote or proposal");
-            }
-            if (!message.get().chainId().equals(chainId)) {
-                return new Foreign("its last signature is for chain "
-                        + PrintableText.quote(message.get().chainId()) + ", not for " + chainId);
-            }
-            if (!signedAt.get().equals(file.at())) {
-                return new Foreign("it says " + file.at() + ", but its last signature is for " + signedAt.get()
-                        + ": it was changed");
-            }
-            // The signature in the file of a Horcrux share is only a part of one, and verifies under no key. Whoever
-            // knows the file's name has to ask HorcruxStateFile.whyForeign as well.
-            return verified
-                    ? new Reusable(file.at(), last.signBytes())
-                    : new FloorOnly(file.at(), "its signature may be that of a share, which proves no key");
         }
     }
 }

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.raftkms.protocol.noise.XxHandshake.Ciphers;
 import io.raftkms.protocol.secretconnection.IdentityKey;
-import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
+import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -246,38 +246,6 @@ public final class NoiseConnection {
     private void require(Phase needed) {
         if (phase != needed) {
             throw new IllegalStateException("connection is " + phase + ", not " + needed);
-        }
-    }
-
-    /**
-     * The connection must end because the peer, or somebody in between, sent invalid data: close the socket. Messages
-     * contain no secret and no plaintext.
-     */
-    public static class NoiseException extends Exception {
-        private static final long serialVersionUID = 1;
-
-        NoiseException(String message) {
-            super(message);
-        }
-
-        NoiseException(String message, Throwable cause) {
-            super(message, cause);
-        }
-    }
-
-    /** The peer has proved another identity than the pinned one. It has learned nothing about this end. */
-    public static final class WrongPeerException extends NoiseException {
-        private static final long serialVersionUID = 1;
-
-        private final transient PeerId proved;
-
-        private WrongPeerException(PeerId proved) {
-            super("the peer is " + proved + ", not the pinned one");
-            this.proved = proved;
-        }
-
-        public PeerId proved() {
-            return proved;
         }
     }
 }

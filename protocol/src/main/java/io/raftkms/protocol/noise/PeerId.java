@@ -2,7 +2,7 @@ package io.raftkms.protocol.noise;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.secretconnection.IdentityKey;
-import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
+import io.raftkms.protocol.secretconnection.NodeId;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.raftkms.protocol.noise;
 
 import io.raftkms.protocol.Sha256;
-import io.raftkms.protocol.noise.NoiseConnection.NoiseException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Arrays;

@@ -3,9 +3,8 @@ package io.raftkms.protocol.privval;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException;
 import io.raftkms.protocol.privval.Envelope.WireFields;
-import io.raftkms.protocol.privval.ReplyCodec.PrivvalReply.Answered;
+import io.raftkms.protocol.privval.PrivvalReply.Answered;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
 import io.raftkms.protocol.signbytes.GoTime;
 import java.time.Instant;
@@ -180,114 +179,5 @@ public final class ReplyCodec {
                 .setCode(code)
                 .setDescription(PrintableText.truncate(description, MAX_DESCRIPTION_CHARS))
                 .build();
-    }
-
-    /** A signer's reply, reduced to the fields that validator nodes read. */
-    public sealed interface PrivvalReply {
-        /** The kind of request that an {@link Error} answers. */
-        enum Answered {
-            PUB_KEY,
-            VOTE,
-            PROPOSAL,
-            RAW_BYTES
-        }
-
-        record Pong() implements PrivvalReply {}
-
-        /**
-         * @param original field 1, up to v0.40; empty if absent, of a type unknown to raftkms, or of the wrong length
-         * @param namedBytes field 3, v1; empty if absent
-         * @param namedType field 4, v1; empty if absent
-         */
-        record PubKey(Optional<ConsensusPublicKey> original, ByteString namedBytes, String namedType)
-                implements PrivvalReply {
-            /** The key that a node of the dialect reads; empty where it would report "unsupported key". */
-            public Optional<ConsensusPublicKey> readBy(Dialect dialect) {
-                return dialect.readsKeyByName() ? named() : original;
-            }
-
-            private Optional<ConsensusPublicKey> named() {
-                for (KeyType type : KeyType.values()) {
-                    if (type.wireName().equals(namedType)) {
-                        return ReplyCodec.key(type, namedBytes);
-                    }
-                }
-                return Optional.empty();
-            }
-        }
-
-        /**
-         * @param timestamp the time that the signature covers; if it is absent on the wire, the node reads year 1 and
-         *     the signature does not verify
-         * @param extensionSignature empty if absent
-         */
-        record SignedVote(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature)
-                implements PrivvalReply {
-            /** What a node of the dialect reads: v0.34 does not know extension signatures. */
-            public SignedVote readBy(Dialect dialect) {
-                return dialect.readsExtensionSignatures()
-                        ? this
-                        : new SignedVote(signature, timestamp, Optional.empty());
-            }
-        }
-
-        /** @param timestamp ignored by every node: each keeps the timestamp of its request */
-        record SignedProposal(ByteString signature, Instant timestamp) implements PrivvalReply {}
-
-        record RawBytes(ByteString signature) implements PrivvalReply {}
-
-        /** RemoteSignerError: a refusal, which the node does not retry. */
-        record Error(Answered answered, int code, String description) implements PrivvalReply {}
-    }
-
-    /**
-     * How validator nodes of one version line read replies. A signer sends the same reply to all of them; a simulated
-     * validator node reads replies in one dialect.
-     */
-    public enum Dialect {
-        /** v0.34 and v0.37. */
-        V0_34("v0.34", false, false, Dialect.OLD_MAX_REPLY_BYTES),
-        /** v0.38 and v0.39. */
-        V0_38("v0.38", true, false, Dialect.OLD_MAX_REPLY_BYTES),
-        /** v0.40: the same messages as v0.38, with a larger size limit. */
-        V0_40("v0.40", true, false, RequestLimits.MAX_MESSAGE_BYTES),
-        /** v1.0. */
-        V1("v1", true, true, Dialect.OLD_MAX_REPLY_BYTES);
-
-        /** {@code maxRemoteSignerMsgSize} of CometBFT before v0.40. */
-        private static final int OLD_MAX_REPLY_BYTES = 10_240;
-
-        private final String wireName;
-        private final boolean readsExtensionSignatures;
-        private final boolean readsKeyByName;
-        private final int maxReplyBytes;
-
-        Dialect(String wireName, boolean readsExtensionSignatures, boolean readsKeyByName, int maxReplyBytes) {
-            this.wireName = wireName;
-            this.readsExtensionSignatures = readsExtensionSignatures;
-            this.readsKeyByName = readsKeyByName;
-            this.maxReplyBytes = maxReplyBytes;
-        }
-
-        /** True if these nodes support vote extensions. */
-        public boolean readsExtensionSignatures() {
-            return readsExtensionSignatures;
-        }
-
-        /** True if these nodes read the public key from fields 3 and 4 of the response instead of field 1. */
-        public boolean readsKeyByName() {
-            return readsKeyByName;
-        }
-
-        /** The longest reply body that these nodes accept. */
-        public int maxReplyBytes() {
-            return maxReplyBytes;
-        }
-
-        /** The version, for example {@code v0.38}. */
-        @Override
-        public String toString() {
-            return wireName;
-        }
     }
 }

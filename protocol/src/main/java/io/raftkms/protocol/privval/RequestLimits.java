@@ -1,21 +1,17 @@
 package io.raftkms.protocol.privval;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import io.raftkms.protocol.privval.PrivvalRequest.Ping;
 import io.raftkms.protocol.privval.PrivvalRequest.PubKey;
 import io.raftkms.protocol.privval.PrivvalRequest.RawBytes;
 import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
 import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.GoTime;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
-import java.io.IOException;
 import java.time.Instant;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -154,123 +150,5 @@ public final class RequestLimits {
     @SafeVarargs
     private static Optional<String> firstOf(Supplier<Optional<String>>... checks) {
         return Stream.of(checks).map(Supplier::get).flatMap(Optional::stream).findFirst();
-    }
-
-    /**
-     * What Celestia nodes have signed as raw bytes. Nothing else is signed: new kinds come only with a new release of
-     * Celestia, and only after somebody has read what a signature over them can do.
-     */
-    public enum CelestiaPayload {
-        /**
-         * The proposer's announcement of its block: one protobuf message behind its length. Its fields are not checked,
-         * so that a new one does not cost the validator its proposals.
-         */
-        COMPACT_BLOCK("compactBlock") {
-            @Override
-            Optional<String> fault(ByteString bytes) {
-                return isDelimitedMessage(bytes)
-                        ? Optional.empty()
-                        : Optional.of("are not one length-prefixed message");
-            }
-        },
-
-        /** A promise to keep a blob of Fibre: seven fields of fixed length. */
-        PAYMENT_PROMISE("fibre/pp:v0") {
-            @Override
-            Optional<String> fault(ByteString bytes) {
-                return bytes.size() == PROMISE_BYTES
-                        ? Optional.empty()
-                        : Optional.of("have a length of " + bytes.size() + ", not " + PROMISE_BYTES);
-            }
-        },
-
-        /** Binds the TLS key of a Fibre server to the validator: a fixed text and a DER sequence. */
-        TLS_IDENTITY("celestia-fibre-tls-v1") {
-            @Override
-            Optional<String> fault(ByteString bytes) {
-                if (!bytes.startsWith(TLS_PREFIX)) {
-                    return Optional.of("do not begin with " + TLS_PREFIX.toStringUtf8());
-                }
-                ByteString binding = bytes.substring(TLS_PREFIX.size());
-                return binding.size() <= MAX_DER_BYTES && isDerSequence(binding)
-                        ? Optional.empty()
-                        : Optional.of("have no DER sequence of at most " + MAX_DER_BYTES + " bytes after the prefix");
-            }
-        };
-
-        private static final int PROMISE_BYTES = 125;
-        private static final int MAX_DER_BYTES = 4_096;
-        private static final ByteString TLS_PREFIX = ByteString.copyFromUtf8("celestia-fibre-tls:");
-        private static final int DER_SEQUENCE = 0x30;
-        private static final int DER_LONG_FORM = 0x80;
-
-        private final String uniqueId;
-
-        CelestiaPayload(String uniqueId) {
-            this.uniqueId = uniqueId;
-        }
-
-        /** The id in the request, which is signed with the bytes. */
-        public String uniqueId() {
-            return uniqueId;
-        }
-
-        /** What is wrong with the bytes, as the end of a sentence; empty if they have the form of this kind. */
-        abstract Optional<String> fault(ByteString bytes);
-
-        /**
-         * Says why these bytes are not signed, in a sentence that is safe to log; empty if they are of a known kind.
-         */
-        static Optional<String> violation(String uniqueId, ByteString bytes) {
-            Optional<CelestiaPayload> kind = Arrays.stream(values())
-                    .filter(known -> known.uniqueId.equals(uniqueId))
-                    .findFirst();
-            if (kind.isEmpty()) {
-                return Optional.of("raw bytes with the unique id " + PrintableText.quote(uniqueId) + " are not signed");
-            }
-            return bytes.isEmpty()
-                    ? Optional.of("the raw bytes of " + uniqueId + " are missing")
-                    : kind.get().fault(bytes).map(fault -> "the raw bytes of " + uniqueId + " " + fault);
-        }
-
-        private static boolean isDelimitedMessage(ByteString bytes) {
-            CodedInputStream in = bytes.newCodedInput();
-            try {
-                int length = in.readRawVarint32();
-                if (length <= 0 || length != bytes.size() - in.getTotalBytesRead()) {
-                    return false;
-                }
-                for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
-                    if (!in.skipField(tag)) {
-                        return false;
-                    }
-                }
-                return true;
-            } catch (IOException notProtobuf) {
-                return false;
-            }
-        }
-
-        /** Whether the bytes are one sequence whose length is written in the only way that DER allows. */
-        private static boolean isDerSequence(ByteString bytes) {
-            if (bytes.size() < 2 || bytes.byteAt(0) != DER_SEQUENCE) {
-                return false;
-            }
-            int first = Byte.toUnsignedInt(bytes.byteAt(1));
-            if (first < DER_LONG_FORM) {
-                return first == bytes.size() - 2;
-            }
-            int digits = first - DER_LONG_FORM;
-            int content = bytes.size() - 2 - digits;
-            int shortest = content < DER_LONG_FORM ? 0 : content < 1 << Byte.SIZE ? 1 : 2;
-            if (content < 0 || digits != shortest || digits == 0) {
-                return false;
-            }
-            int length = 0;
-            for (int i = 0; i < digits; i++) {
-                length = length << Byte.SIZE | Byte.toUnsignedInt(bytes.byteAt(2 + i));
-            }
-            return length == content;
-        }
     }
 }

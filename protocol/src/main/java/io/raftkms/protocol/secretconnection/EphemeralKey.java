@@ -1,6 +1,5 @@
 package io.raftkms.protocol.secretconnection;
 
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import javax.security.auth.Destroyable;

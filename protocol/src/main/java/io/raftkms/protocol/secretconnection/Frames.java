@@ -1,7 +1,6 @@
 package io.raftkms.protocol.secretconnection;
 
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException.Reason;
+import io.raftkms.protocol.secretconnection.SecretConnectionException.Reason;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,7 +3,6 @@ package io.raftkms.protocol.signbytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.wire.CanonicalWire;

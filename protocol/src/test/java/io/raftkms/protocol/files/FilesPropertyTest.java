@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.KeyFiles.IdentityKeyText;
-import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
-import io.raftkms.protocol.files.KeyFiles.SoftsignKey;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile.Signed;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.Step;
 import java.util.Arrays;
 import java.util.List;

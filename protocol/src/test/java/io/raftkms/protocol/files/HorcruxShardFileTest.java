@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.KeyFiles.ExpandedKey;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import java.security.MessageDigest;

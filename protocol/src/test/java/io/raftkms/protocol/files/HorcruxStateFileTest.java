@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.StateFile.HorcruxStateFile;
-import io.raftkms.protocol.files.StateFile.ImportedState;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;

@@ -7,10 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.protocol.files.FileFormatException.Problem;
-import io.raftkms.protocol.files.KeyFiles.IdentityKeyText;
-import io.raftkms.protocol.files.KeyFiles.ImportedKey;
-import io.raftkms.protocol.files.KeyFiles.SoftsignFormat;
-import io.raftkms.protocol.files.KeyFiles.SoftsignKey;
 import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.HexFormat;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.StateFile.ImportedState;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile.Signed;
 import io.raftkms.protocol.signbytes.HeightRoundStep;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.FileFormatException.Problem;
-import io.raftkms.protocol.files.ShareFile.Lock;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import java.io.IOException;
@@ -27,7 +26,7 @@ class ShareFileTest {
         return Passphrase.ofTyped(text.toCharArray()).orElseThrow();
     }
 
-    private String text(Optional<Lock> lock) {
+    private String text(Optional<ShareLock> lock) {
         return new String(
                 ShareFile.of(share.publicKey(), 2, List.of(share), lock, random).encode(), StandardCharsets.UTF_8);
     }
@@ -38,13 +37,13 @@ class ShareFileTest {
 
     @Test
     void opensOnlyWithItsPassphrase() throws FileFormatException {
-        ShareFile file = parse(text(Optional.of(Lock.random(typed("right"), random))));
+        ShareFile file = parse(text(Optional.of(ShareLock.random(typed("right"), random))));
         ByteString salt = file.salt().orElseThrow();
 
-        assertThat(file.shares(Optional.of(new Lock(typed("right"), salt))))
+        assertThat(file.shares(Optional.of(new ShareLock(typed("right"), salt))))
                 .singleElement()
                 .satisfies(read -> assertThat(read.value()).isEqualTo(share.value()));
-        assertThatThrownBy(() -> file.shares(Optional.of(new Lock(typed("wrong"), salt))))
+        assertThatThrownBy(() -> file.shares(Optional.of(new ShareLock(typed("wrong"), salt))))
                 .isInstanceOfSatisfying(
                         FileFormatException.class, e -> assertThat(e.problem()).isEqualTo(Problem.WRONG_PASSPHRASE));
     }
@@ -69,7 +68,7 @@ class ShareFileTest {
             file = ShareFile.parse(in.readAllBytes());
         }
 
-        assertThat(file.shares(file.salt().map(salt -> new Lock(typed("open sesame"), salt))))
+        assertThat(file.shares(file.salt().map(salt -> new ShareLock(typed("open sesame"), salt))))
                 .singleElement()
                 .satisfies(read -> {
                     assertThat(read.publicKey().hex())

@@ -4,11 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.noise.NoiseConnection.NoiseException;
-import io.raftkms.protocol.noise.NoiseConnection.WrongPeerException;
 import io.raftkms.protocol.noise.XxHandshake.Ciphers;
 import io.raftkms.protocol.secretconnection.IdentityKey;
-import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
+import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.PrivvalRequest.RawBytes;
-import io.raftkms.protocol.privval.PrivvalRequest.RequestCodec;
 import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import java.util.HexFormat;
 import java.util.List;

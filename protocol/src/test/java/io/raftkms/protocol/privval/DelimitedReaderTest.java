@@ -4,8 +4,6 @@ import static io.raftkms.protocol.signbytes.VectorFile.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.raftkms.protocol.privval.Delimited.DelimitedReader;
-import io.raftkms.protocol.privval.Delimited.MessageLengthException;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -8,12 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException.Reason;
-import io.raftkms.protocol.privval.PrivvalRequest.RequestCodec;
-import io.raftkms.protocol.privval.ReplyCodec.Dialect;
-import io.raftkms.protocol.privval.ReplyCodec.PrivvalReply;
-import io.raftkms.protocol.privval.ReplyCodec.PrivvalReply.Answered;
+import io.raftkms.protocol.privval.PrivvalReply.Answered;
+import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException.Reason;
-import io.raftkms.protocol.privval.PrivvalRequest.RequestCodec;
 import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
 import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
+import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.GoTime;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import java.time.Instant;

@@ -8,10 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.privval.Delimited.DelimitedReader;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException;
-import io.raftkms.protocol.privval.Envelope.UndecodableMessageException.Reason;
-import io.raftkms.protocol.privval.PrivvalRequest.RequestCodec;
+import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

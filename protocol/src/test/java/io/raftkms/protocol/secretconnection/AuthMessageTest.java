@@ -7,8 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.protocol.secretconnection.HandshakeMessages.AuthMessage;
 import io.raftkms.protocol.secretconnection.HandshakeMessages.DelimitedMessage;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException.Reason;
+import io.raftkms.protocol.secretconnection.SecretConnectionException.Reason;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
 import java.io.ByteArrayOutputStream;
 import java.util.Arrays;
 import java.util.List;

@@ -6,8 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.protocol.secretconnection.HandshakeMessages.DelimitedMessage;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException.Reason;
+import io.raftkms.protocol.secretconnection.SecretConnectionException.Reason;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

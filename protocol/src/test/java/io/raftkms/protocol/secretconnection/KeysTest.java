@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
-import io.raftkms.protocol.secretconnection.SecretConnection.SecretConnectionException;
 import java.security.KeyFactory;
 import java.security.SecureRandom;
 import java.security.Signature;

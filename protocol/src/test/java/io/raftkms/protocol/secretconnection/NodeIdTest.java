@@ -3,7 +3,6 @@ package io.raftkms.protocol.secretconnection;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.raftkms.protocol.secretconnection.IdentityKey.NodeId;
 import io.raftkms.protocol.secretconnection.Vectors.Role;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

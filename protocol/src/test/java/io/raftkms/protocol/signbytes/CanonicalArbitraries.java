@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import java.time.Instant;

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

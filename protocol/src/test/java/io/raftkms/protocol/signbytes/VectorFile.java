@@ -3,7 +3,6 @@ package io.raftkms.protocol.signbytes;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.signbytes.SignBytes.BlockId;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -10,9 +10,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
-import io.raftkms.protocol.threshold.Frost.Commitment;
-import io.raftkms.protocol.threshold.Frost.Nonces;
-import io.raftkms.protocol.threshold.Frost.Session;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
@@ -43,10 +40,10 @@ class FrostTest {
     static boolean signs(List<KeyShare> signers) {
         SecureRandom random = new SecureRandom();
         ConsensusPublicKey key = signers.get(0).publicKey();
-        List<Nonces> nonces =
-                signers.stream().map(share -> Nonces.draw(share, random)).toList();
-        Session session =
-                new Session(key, nonces.stream().map(Nonces::commitment).toList(), MESSAGE);
+        List<FrostNonces> nonces =
+                signers.stream().map(share -> FrostNonces.draw(share, random)).toList();
+        FrostSession session = new FrostSession(
+                key, nonces.stream().map(FrostNonces::commitment).toList(), MESSAGE);
         List<ByteString> parts = IntStream.range(0, signers.size())
                 .mapToObj(i -> session.sign(nonces.get(i), signers.get(i)))
                 .toList();
@@ -66,7 +63,7 @@ class FrostTest {
         List<Scalar> coefficients = new ArrayList<>(
                 List.of(Scalars.of(hex(vector.get("secret_scalar")).toByteArray())));
         vector.get("coefficients").forEach(one -> coefficients.add(Scalars.of(hex(one).toByteArray())));
-        Map<KeyShare, Nonces> signers = new LinkedHashMap<>();
+        Map<KeyShare, FrostNonces> signers = new LinkedHashMap<>();
         for (Map.Entry<String, JsonNode> signer : vector.get("signers").properties()) {
             int index = Integer.parseInt(signer.getKey());
             KeyShare share =
@@ -76,7 +73,7 @@ class FrostTest {
             assertThat(share.publicShare())
                     .isEqualTo(hex(vector.get("public_shares").get(signer.getKey())));
             JsonNode values = signer.getValue();
-            Nonces nonces = new Nonces(
+            FrostNonces nonces = new FrostNonces(
                     share,
                     hex(values.get("hiding_randomness")).toByteArray(),
                     hex(values.get("binding_randomness")).toByteArray());
@@ -84,11 +81,11 @@ class FrostTest {
                     .isEqualTo(hex(values.get("hiding_commitment")).concat(hex(values.get("binding_commitment"))));
             signers.put(share, nonces);
         }
-        List<Commitment> received = signers.values().stream()
-                .map(one ->
-                        Commitment.of(one.commitment().index(), one.commitment().bytes()))
+        List<FrostCommitment> received = signers.values().stream()
+                .map(one -> FrostCommitment.of(
+                        one.commitment().index(), one.commitment().bytes()))
                 .toList();
-        Session session = new Session(group, received, hex(vector.get("message")));
+        FrostSession session = new FrostSession(group, received, hex(vector.get("message")));
 
         List<ByteString> parts = new ArrayList<>();
         signers.forEach((share, nonces) -> {
@@ -110,8 +107,8 @@ class FrostTest {
 
         assertThat(vectors.get("refused_points")).hasSize(13).allSatisfy(point -> {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Commitment.of(1, hex(point).concat(good)));
-            assertThatIllegalArgumentException().isThrownBy(() -> Commitment.of(1, good.concat(hex(point))));
+                    .isThrownBy(() -> FrostCommitment.of(1, hex(point).concat(good)));
+            assertThatIllegalArgumentException().isThrownBy(() -> FrostCommitment.of(1, good.concat(hex(point))));
         });
         assertThat(vectors.get("refused_scalars"))
                 .hasSize(3)
@@ -121,31 +118,32 @@ class FrostTest {
 
     @Test
     void spendsNoncesAlsoWhenItRefuses() {
-        Nonces own = Nonces.draw(shares.get(0), random);
-        Commitment other = Nonces.draw(shares.get(1), random).commitment();
-        Commitment forged = Nonces.draw(shares.get(0), random).commitment();
+        FrostNonces own = FrostNonces.draw(shares.get(0), random);
+        FrostCommitment other = FrostNonces.draw(shares.get(1), random).commitment();
+        FrostCommitment forged = FrostNonces.draw(shares.get(0), random).commitment();
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Session(key, List.of(forged, other), MESSAGE).sign(own, shares.get(0)));
+                .isThrownBy(() -> new FrostSession(key, List.of(forged, other), MESSAGE).sign(own, shares.get(0)));
         assertThatIllegalStateException()
-                .isThrownBy(() -> new Session(key, List.of(own.commitment(), other), MESSAGE).sign(own, shares.get(0)));
+                .isThrownBy(() ->
+                        new FrostSession(key, List.of(own.commitment(), other), MESSAGE).sign(own, shares.get(0)));
     }
 
     @Test
     void refusesTooFewSignersAndOneSignerTwice() {
-        Nonces own = Nonces.draw(shares.get(0), random);
+        FrostNonces own = FrostNonces.draw(shares.get(0), random);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Session(key, List.of(own.commitment(), own.commitment()), MESSAGE));
+                .isThrownBy(() -> new FrostSession(key, List.of(own.commitment(), own.commitment()), MESSAGE));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new Session(key, List.of(own.commitment()), MESSAGE).sign(own, shares.get(0)));
+                .isThrownBy(() -> new FrostSession(key, List.of(own.commitment()), MESSAGE).sign(own, shares.get(0)));
     }
 
     @Test
     void showsWhoseSignatureShareIsWrong() {
-        Nonces first = Nonces.draw(shares.get(0), random);
-        Nonces second = Nonces.draw(shares.get(1), random);
-        Session session = new Session(key, List.of(first.commitment(), second.commitment()), MESSAGE);
+        FrostNonces first = FrostNonces.draw(shares.get(0), random);
+        FrostNonces second = FrostNonces.draw(shares.get(1), random);
+        FrostSession session = new FrostSession(key, List.of(first.commitment(), second.commitment()), MESSAGE);
         ByteString part = session.sign(first, shares.get(0));
 
         assertThat(session.verifies(1, part, shares.get(0).publicShare())).isTrue();

@@ -1,0 +1,124 @@
+package io.raftkms.consensus.hello;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.hello.HelloMessages.HelloCall;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.hello.HelloMessages.HelloFormatException;
+import io.raftkms.consensus.hello.HelloMessages.HelloReply;
+import io.raftkms.consensus.hello.HelloRule.HelloReason;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
+import io.raftkms.consensus.storage.PeersStore;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers the greetings of other members. Starts before Raft and ends after it. */
+public final class HelloAnswers {
+    private static final Logger LOG = LoggerFactory.getLogger(HelloAnswers.class);
+
+    private final Supplier<HelloFacts> self;
+    private final PeersStore peers;
+    private final PeerEvidence evidence;
+    private final MembershipLookup group;
+    private final HelloCalls calls;
+    private final MissedGroup missed;
+    private final Set<String> notUnderstood = ConcurrentHashMap.newKeySet();
+
+    /**
+     * @param group finds the role of a member
+     * @param calls asks which start answers at a member's address
+     * @param missed learns which membership the others have
+     */
+    public HelloAnswers(
+            Supplier<HelloFacts> self,
+            PeersStore peers,
+            PeerEvidence evidence,
+            MembershipLookup group,
+            HelloCalls calls,
+            MissedGroup missed) {
+        this.self = self;
+        this.peers = peers;
+        this.evidence = evidence;
+        this.group = group;
+        this.calls = calls;
+        this.missed = missed;
+    }
+
+    /** @param caller the member named in the certificate of the connection */
+    public CompletableFuture<byte[]> answer(MemberId caller, byte[] request) {
+        HelloCall call;
+        try {
+            call = HelloMessages.request(request);
+        } catch (HelloFormatException e) {
+            if (notUnderstood.add(caller + e.getMessage())) {
+                LOG.warn("cannot read the hello from {}: {}", caller, e.getMessage());
+            }
+            return reply(new HelloVerdict.NotYet());
+        }
+        if (call instanceof HelloCall.MissedMembership told) {
+            missed.received(caller, told.group());
+        }
+        return call instanceof HelloCall.Greeting greeting
+                        && greeting.facts().member().equals(caller)
+                ? greeted(caller, greeting.facts())
+                : reply(new HelloVerdict.NotYet());
+    }
+
+    private CompletableFuture<byte[]> greeted(MemberId caller, HelloFacts facts) {
+        long arrived = evidence.now();
+        evidence.reachedBy(caller);
+        evidence.greeted(facts);
+        HelloVerdict verdict = settle(facts, arrived, false);
+        if (!(verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns)) {
+            return reply(verdict);
+        }
+        return calls.hello(caller, HelloMessages.encode(new HelloCall.WhichStart()))
+                .handle((answer, failure) -> failure == null && isOtherStart(answer, facts))
+                .thenCompose(lives -> reply(lives ? runsTwice(facts) : settle(facts, arrived, true)));
+    }
+
+    /**
+     * Judges a greeting and records the result in one step. If two starts of a member greet at the same time, the
+     * second one is judged with the first already on record.
+     */
+    private synchronized HelloVerdict settle(HelloFacts told, long arrived, boolean olderIsGone) {
+        evidence.saveEvidence();
+        MembershipRole.Found place = group.of(told.member());
+        HelloVerdict verdict = HelloRule.judge(self.get().clusterId(), peers.current(), place.place(), told);
+        if (verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns unless && olderIsGone) {
+            verdict = new HelloVerdict.Accept(unless.joins());
+        }
+        if (verdict instanceof HelloVerdict.Accept) {
+            evidence.accepted(told, place, arrived);
+        }
+        return verdict;
+    }
+
+    private HelloVerdict runsTwice(HelloFacts told) {
+        long older = peers.current()
+                .known(told.member())
+                .map(known -> known.startNumber())
+                .orElse(0L);
+        return new HelloVerdict.Refuse(
+                HelloReason.RUNS_TWICE,
+                "start " + older + " still answers at the member's address, this is start " + told.startNumber());
+    }
+
+    private static boolean isOtherStart(byte[] answer, HelloFacts told) {
+        try {
+            HelloFacts there = HelloMessages.reply(answer).facts();
+            return there.member().equals(told.member()) && !there.startId().equals(told.startId());
+        } catch (HelloFormatException e) {
+            // A process with this member's certificate sends an invalid answer, so it is not the start that is
+            // greeting.
+            return true;
+        }
+    }
+
+    private CompletableFuture<byte[]> reply(HelloVerdict verdict) {
+        return CompletableFuture.completedFuture(HelloMessages.encode(new HelloReply(verdict, self.get())));
+    }
+}

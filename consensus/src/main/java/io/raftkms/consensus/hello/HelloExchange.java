@@ -1,0 +1,433 @@
+package io.raftkms.consensus.hello;
+
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.hello.HelloMessages.HelloCall;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.hello.HelloMessages.HelloFormatException;
+import io.raftkms.consensus.hello.HelloMessages.HelloReply;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
+import io.raftkms.consensus.storage.PeersFile;
+import io.raftkms.consensus.storage.PeersStore;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Greets every other member: several times a second until Raft may start, then once a second for as long as this member
+ * runs. So members that could not be reached are asked again, all members learn what is durable on the disks of the
+ * others, and an old start of a member learns that a newer one was seen.
+ */
+public final class HelloExchange implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HelloExchange.class);
+    private static final long PERIOD_MILLIS = 1000;
+    private static final long WAITING_PERIOD_MILLIS = 100;
+    private static final long TOLD_EVERY_MILLIS = 3000;
+
+    private final Supplier<HelloFacts> self;
+    private final PeersStore peers;
+    private final PeerEvidence evidence;
+    private final HelloCalls calls;
+    private final HelloOutcome outcome;
+    private final ScheduledExecutorService timer;
+    private final LongSupplier nanoTime;
+    private final Duration patience;
+    private final MemberId own;
+    private final Set<MemberId> greeted = ConcurrentHashMap.newKeySet();
+    private volatile GroupConfiguration group = new GroupConfiguration(-1, false, false, List.of());
+
+    /** Who is asked until Raft may start, which of them have a vote (as may this member), and what they said. */
+    private volatile Set<MemberId> others;
+
+    private Set<MemberId> voters;
+    private final Map<MemberId, HelloReply> answers = new HashMap<>();
+    private final Map<MemberId, HelloVerdict.Refuse> refusals = new HashMap<>();
+    private final Map<MemberId, Long> refusedSince = new HashMap<>();
+    private final Map<MemberId, String> doubts = new HashMap<>();
+
+    private long round;
+    private boolean accepted;
+    private boolean ended;
+    private String lastLogged = "";
+
+    /**
+     * @param members all configured members, because the membership in the log is not known yet
+     * @param voters the members that have a vote
+     * @param timer schedules the greetings; the caller shuts it down
+     * @param patience how long a temporary refusal may last
+     */
+    public HelloExchange(
+            Supplier<HelloFacts> self,
+            PeersStore peers,
+            PeerEvidence evidence,
+            Set<MemberId> members,
+            Set<MemberId> voters,
+            HelloCalls calls,
+            HelloOutcome outcome,
+            ScheduledExecutorService timer,
+            LongSupplier nanoTime,
+            Duration patience) {
+        this.self = self;
+        this.peers = peers;
+        this.evidence = evidence;
+        this.calls = calls;
+        this.outcome = outcome;
+        this.timer = timer;
+        this.nanoTime = nanoTime;
+        this.patience = patience;
+        this.own = peers.current().member();
+        this.others = withoutOwn(members);
+        this.voters = Set.copyOf(voters);
+    }
+
+    private Set<MemberId> withoutOwn(Set<MemberId> members) {
+        return members.stream().filter(id -> !id.equals(own)).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /**
+     * Starts greeting. In a cluster of one there is nobody to ask, so this method itself calls {@link
+     * HelloOutcome#accepted}.
+     */
+    public void start() {
+        checkProgress();
+        others.forEach(this::greetFromNowOn);
+        timer.schedule(this::logMissing, TOLD_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * Also greets members that are not in this member's configuration, because they were added while it was running,
+     * and tells this membership to members that missed it.
+     *
+     * @param newest the newest membership in this member's log
+     */
+    public void membershipChanged(GroupConfiguration newest) {
+        group = newest;
+        newest.ids().forEach(this::greetFromNowOn);
+    }
+
+    /**
+     * Until Raft may start, asks the members of this membership instead of the configured ones, and counts by its
+     * voters. Answers and refusals stay.
+     *
+     * @param missed a newer membership than the one in this member's files, from {@link MissedGroup}
+     */
+    public void useMembership(GroupConfiguration missed) {
+        Set<MemberId> now = withoutOwn(missed.ids());
+        synchronized (this) {
+            if (accepted || ended || now.equals(others)) {
+                return;
+            }
+            LOG.info("the membership has changed while this member was away; the voters are {}", missed.voters());
+            others = now;
+            voters = missed.voters();
+        }
+        now.forEach(this::greetFromNowOn);
+        checkProgress();
+    }
+
+    private void greetFromNowOn(MemberId other) {
+        if (!other.equals(own) && greeted.add(other)) {
+            greet(other);
+        }
+    }
+
+    private void greet(MemberId other) {
+        long asked;
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            asked = round;
+        }
+        long left = evidence.now();
+        calls.hello(other, HelloMessages.encode(new HelloCall.Greeting(self.get())))
+                .whenComplete((bytes, failure) -> {
+                    try {
+                        handleAnswer(other, asked, left, bytes, failure);
+                    } catch (RuntimeException e) {
+                        // Keep greeting after any failure. If the disk failed, the process ends anyway.
+                        LOG.error("cannot process the hello reply from {}", other, e);
+                    } finally {
+                        scheduleNext(other);
+                    }
+                });
+    }
+
+    private void handleAnswer(MemberId other, long asked, long left, byte[] bytes, Throwable failure) {
+        Optional<HelloVerdict.Refuse> end;
+        synchronized (this) {
+            if (ended || asked != round) {
+                return;
+            }
+            end = evaluate(other, left, bytes, failure);
+            ended = end.isPresent();
+        }
+        if (end.isPresent()) {
+            outcome.refused(end.get().reason().fault(), end.get().text(other));
+        } else {
+            checkProgress();
+        }
+    }
+
+    /**
+     * Processes an answer; returns a refusal only if it must end this member. A refusal stands until the same member
+     * gives another answer.
+     */
+    private Optional<HelloVerdict.Refuse> evaluate(MemberId other, long left, byte[] bytes, Throwable failure) {
+        if (failure != null) {
+            return missing(other, "no answer");
+        }
+        HelloReply reply;
+        try {
+            reply = HelloMessages.reply(bytes);
+        } catch (HelloFormatException e) {
+            return missing(other, "its answer is not understood: " + e.getMessage());
+        }
+        if (reply.verdict() instanceof HelloVerdict.Refuse refusal) {
+            answers.remove(other);
+            refusals.put(other, refusal);
+            long since = refusedSince.computeIfAbsent(other, one -> nanoTime.getAsLong());
+            boolean over = nanoTime.getAsLong() - since >= patience.toNanos();
+            return refusal.reason().isTemporary() && !over ? Optional.empty() : Optional.of(refusal);
+        }
+        refusedSince.remove(other);
+        HelloFacts facts = reply.facts();
+        if (!facts.member().equals(other)) {
+            return missing(other, "it says that it is " + facts.member());
+        }
+        // A member that must not run itself, according to this member's records, cannot vouch for this one. It will be
+        // refused when it greets this member.
+        if (HelloRule.judge(self.get().clusterId(), peers.current(), MembershipRole.UNKNOWN, facts)
+                instanceof HelloVerdict.Refuse refuse) {
+            return missing(other, "it must not run itself: " + refuse.evidence());
+        }
+        evidence.answered(facts, left);
+        refusals.remove(other);
+        doubts.remove(other);
+        answers.put(other, reply);
+        GroupConfiguration newest = group;
+        if (newest.settled() && newest.ids().contains(other) && MissedGroup.lacks(facts, newest)) {
+            calls.hello(other, HelloMessages.encode(new HelloCall.MissedMembership(newest)));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<HelloVerdict.Refuse> missing(MemberId other, String why) {
+        answers.remove(other);
+        doubts.put(other, why);
+        return Optional.empty();
+    }
+
+    private void checkProgress() {
+        synchronized (this) {
+            if (ended || accepted) {
+                return;
+            }
+            form();
+            accepted = peers.current().formed() && suffices(peers.current());
+            if (!accepted) {
+                return;
+            }
+        }
+        outcome.accepted();
+    }
+
+    private void form() {
+        PeersFile file = peers.current();
+        if (file.formed() || !refusals.isEmpty()) {
+            return;
+        }
+        FormationStep step = FormationStep.of(file, self.get().joins(), others, voters, answers);
+        if (step instanceof FormationStep.Count count) {
+            peers.updateDurably(now -> now.counting(count.count()));
+            answers.clear();
+            round++;
+            if (others.isEmpty()) {
+                form();
+            }
+        } else if (step instanceof FormationStep.Form form) {
+            peers.updateDurably(now -> now.formedWith(form.count()));
+            LOG.info(
+                    "cluster formation complete{}",
+                    form.count().isEmpty()
+                            ? ": this member joins an existing cluster"
+                            : ": members " + form.count().keySet());
+        }
+    }
+
+    /**
+     * True if a majority of the voters allows this member to run; if it is a voter, it counts itself. An unformed voter
+     * counts only if it has the same count and so is about to form with this member; otherwise it is not part of the
+     * cluster.
+     */
+    private boolean suffices(PeersFile file) {
+        long yes = voters.stream()
+                .filter(id -> id.equals(own) || (answers.containsKey(id) && counts(answers.get(id), file)))
+                .count();
+        return refusals.isEmpty() && 2 * yes > voters.size();
+    }
+
+    private static boolean counts(HelloReply reply, PeersFile file) {
+        HelloFacts facts = reply.facts();
+        boolean partOfIt =
+                facts.formed() || (!file.counted().isEmpty() && facts.counted().equals(file.counted()));
+        return reply.verdict() instanceof HelloVerdict.Accept && partOfIt;
+    }
+
+    private void scheduleNext(MemberId other) {
+        long pause;
+        synchronized (this) {
+            if (ended) {
+                return;
+            }
+            if (!others.contains(other) && !group.ids().contains(other)) {
+                greeted.remove(other);
+                return;
+            }
+            pause = accepted ? PERIOD_MILLIS : WAITING_PERIOD_MILLIS;
+        }
+        try {
+            timer.schedule(() -> greet(other), pause, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("this member is closing");
+        }
+    }
+
+    /**
+     * The members whose acceptance is missing before Raft may start, with reasons, for example {@code b (no answer), c
+     * (no answer yet)}; empty once it may.
+     */
+    public synchronized Optional<String> waitingFor() {
+        if (accepted || ended) {
+            return Optional.empty();
+        }
+        Map<String, String> waiting = new TreeMap<>();
+        for (MemberId other : others) {
+            if (refusals.containsKey(other)) {
+                waiting.put(other.name(), refusals.get(other).reason().sentence());
+            } else if (!answers.containsKey(other)) {
+                waiting.put(other.name(), doubts.getOrDefault(other, "no answer yet"));
+            } else if (!counts(answers.get(other), peers.current())) {
+                waiting.put(other.name(), "not formed with this member yet");
+            }
+        }
+        return Optional.of(waiting.entrySet().stream()
+                .map(one -> one.getKey() + " (" + one.getValue() + ")")
+                .collect(Collectors.joining(", ")));
+    }
+
+    private void logMissing() {
+        Optional<String> waiting = waitingFor();
+        if (waiting.isEmpty()) {
+            return;
+        }
+        if (!waiting.get().equals(lastLogged)) {
+            lastLogged = waiting.get();
+            LOG.warn("nothing is signed yet: waiting for hello from {}", lastLogged);
+        }
+        timer.schedule(this::logMissing, TOLD_EVERY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Stops greeting. */
+    @Override
+    public synchronized void close() {
+        ended = true;
+    }
+
+    /**
+     * The next step of an unformed member, from the answers of one round: a pure function. Decision 0035 explains why
+     * formation takes two steps.
+     *
+     * <table>
+     * <caption>Own state and answers</caption>
+     * <tr><th>answers<th>step
+     * <tr><td>a formed member has counted this data directory<td>form with its count
+     * <tr><td>more than half of the other voters accept this member as joining<td>form without a count
+     * <tr><td>this member was created to join<td>wait: it takes no part in the formation
+     * <tr><td>not all others have answered<td>wait
+     * <tr><td>one of them is formed (and did not count this one)<td>wait: it will refuse this member, or the membership will show whether this
+     *     one joins
+     * <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again, ask again
+     * <tr><td>all are unformed and report the same count<td>form with it
+     * <tr><td>all are unformed; some do not report the same count yet<td>wait
+     * </table>
+     *
+     * "All" excludes members that were created to join. It includes listeners, because they too start with an empty
+     * disk only once.
+     */
+    sealed interface FormationStep {
+        /** Keep asking. */
+        record Wait() implements FormationStep {}
+
+        /** Make this count durable, forget the answers and ask again. Only answers after that can confirm the count. */
+        record Count(Map<MemberId, String> count) implements FormationStep {}
+
+        /** Record durably that this member is formed. After that Raft may run. */
+        record Form(Map<MemberId, String> count) implements FormationStep {}
+
+        /**
+         * @param own the records of this member, which is unformed
+         * @param joins whether this member was created to join a running cluster
+         * @param others all other members
+         * @param voters all members that have a vote, which may include this one
+         * @param answers the answers of this round, all given after this member's count became durable; none of them is
+         *     a refusal
+         */
+        static FormationStep of(
+                PeersFile own,
+                boolean joins,
+                Set<MemberId> others,
+                Set<MemberId> voters,
+                Map<MemberId, HelloReply> answers) {
+            for (HelloReply answer : answers.values()) {
+                HelloFacts facts = answer.facts();
+                if (facts.formed() && own.firstStartId().equals(facts.counted().get(own.member()))) {
+                    return new Form(facts.counted());
+                }
+            }
+            long asked = others.stream().filter(voters::contains).count();
+            long yes = answers.entrySet().stream()
+                    .filter(answer -> others.contains(answer.getKey()) && voters.contains(answer.getKey()))
+                    .filter(answer ->
+                            answer.getValue().verdict() instanceof HelloVerdict.Accept accept && accept.joins())
+                    .count();
+            if (2 * yes > asked) {
+                return new Form(Map.of());
+            }
+            boolean allUnformed = answers.keySet().containsAll(others)
+                    && answers.values().stream()
+                            .noneMatch(answer -> answer.facts().formed());
+            return allUnformed && !joins ? countOrForm(own, answers) : new Wait();
+        }
+
+        private static FormationStep countOrForm(PeersFile own, Map<MemberId, HelloReply> answers) {
+            List<HelloFacts> forming = answers.values().stream()
+                    .map(HelloReply::facts)
+                    .filter(facts -> !facts.joins())
+                    .toList();
+            Map<MemberId, String> present = new TreeMap<>(Comparator.comparing(MemberId::toString));
+            present.put(own.member(), own.firstStartId());
+            forming.forEach(facts -> present.put(facts.member(), facts.firstStartId()));
+            if (!own.counted().equals(present)) {
+                return new Count(present);
+            }
+            boolean confirmed =
+                    forming.stream().allMatch(facts -> facts.counted().equals(present));
+            return confirmed ? new Form(present) : new Wait();
+        }
+    }
+}

@@ -1,0 +1,268 @@
+package io.raftkms.consensus.hello;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.PeerRecord;
+import io.raftkms.consensus.storage.PeersFile;
+import java.util.Optional;
+
+/**
+ * Decides whether another member may run, from the records of this member and the facts that the other one reports: a
+ * pure function. The first row that matches decides. Formed means that Raft may run there; counted are the
+ * members that took part when the cluster was formed.
+ *
+ * <table>
+ * <caption>This member's records against the reported facts</caption>
+ * <tr><th>condition<th>verdict
+ * <tr><td>the other member names another cluster<td>refuse OTHER_CLUSTER
+ * <tr><td>it is not in the membership, although it was once or was not created to join<td>refuse REPLACED
+ * <tr><td>this member is not formed itself, so it has no records<td>accept
+ * <tr><td>its first start id differs from the one with which it was counted or seen<td>refuse BEGUN_ANEW
+ * <tr><td>the same start was already accepted<td>accept (*)
+ * <tr><td>a start with the same number but another id was accepted<td>refuse TWIN_START
+ * <tr><td>a start with a higher number was accepted<td>refuse NEWER_START
+ * <tr><td>it was formed before, but now reports that it is not<td>refuse FORMED_BEFORE
+ * <tr><td>it once acknowledged more entries than its log had at this start<td>refuse LOG_OLD
+ * <tr><td>it once reported a higher term than its vote file had at this start<td>refuse VOTE_OLD
+ * <tr><td>an earlier start was accepted<td>accept unless the earlier start still answers (*)
+ * <tr><td>no start of it was seen yet<td>accept (*)
+ * </table>
+ *
+ * <p>(*) If it reports that it is not formed, and this member did not count it:
+ *
+ * <table>
+ * <caption>Unformed members that were not counted</caption>
+ * <tr><th>role in the membership<th>verdict
+ * <tr><td>listener: an empty log does no harm, it only has to catch up<td>accept, it joins
+ * <tr><td>none, never had one, and was created to join: it has to run before it is added<td>accept, it joins
+ * <tr><td>voter, and this member has counted others or the other was created to join<td>refuse BEGUN_ANEW: it was already running when it
+ *     got its vote
+ * <tr><td>voter, and this member joined after the formation: the other may be the last one to form<td>not yet
+ * <tr><td>unknown<td>not yet
+ * </table>
+ */
+public final class HelloRule {
+    private HelloRule() {}
+
+    /**
+     * @param clusterId the cluster of the member that judges
+     * @param own the records of the member that judges
+     * @param place the role of the other member
+     * @param told the facts that the other member reports; its certificate has already confirmed its id
+     */
+    public static HelloVerdict judge(String clusterId, PeersFile own, MembershipRole place, HelloFacts told) {
+        if (!told.clusterId().equals(clusterId)) {
+            return refuse(HelloReason.OTHER_CLUSTER, "this is cluster " + clusterId);
+        }
+        if (place == MembershipRole.ABSENT && (own.hasListed(told.member()) || !told.joins())) {
+            return refuse(HelloReason.REPLACED, "the membership does not include " + told.member());
+        }
+        if (!own.formed()) {
+            return HelloVerdict.Accept.PLAIN;
+        }
+        Optional<String> first = own.firstStartOf(told.member());
+        if (first.isPresent() && !first.get().equals(told.firstStartId())) {
+            return refuse(
+                    HelloReason.BEGUN_ANEW, "its first start was " + first.get() + ", not " + told.firstStartId());
+        }
+        HelloVerdict verdict =
+                own.known(told.member()).map(known -> judgeStart(known, told)).orElse(HelloVerdict.Accept.PLAIN);
+        boolean mayRun = !(verdict instanceof HelloVerdict.Refuse);
+        boolean uncounted = !told.formed() && !own.counted().containsKey(told.member());
+        return mayRun && uncounted ? joining(verdict, own, place, told) : verdict;
+    }
+
+    private static HelloVerdict joining(HelloVerdict verdict, PeersFile own, MembershipRole place, HelloFacts told) {
+        boolean ran = told.joins() || !own.counted().isEmpty();
+        return switch (place) {
+            case LISTENER, ABSENT ->
+                verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns
+                        ? new HelloVerdict.AcceptUnlessPreviousStartRuns(true)
+                        : new HelloVerdict.Accept(true);
+            case VOTER -> ran ? refuse(HelloReason.BEGUN_ANEW, "it is already a voter") : new HelloVerdict.NotYet();
+            case UNKNOWN -> new HelloVerdict.NotYet();
+        };
+    }
+
+    private static HelloVerdict judgeStart(PeerRecord known, HelloFacts told) {
+        if (told.startId().equals(known.startId())) {
+            return HelloVerdict.Accept.PLAIN;
+        }
+        String seen = "start " + known.startNumber() + " was seen, this is start " + told.startNumber();
+        if (told.startNumber() == known.startNumber()) {
+            return refuse(HelloReason.TWIN_START, seen);
+        }
+        if (told.startNumber() < known.startNumber()) {
+            return refuse(HelloReason.NEWER_START, seen);
+        }
+        if (known.formed() && !told.formed()) {
+            return refuse(HelloReason.FORMED_BEFORE, seen);
+        }
+        if (endsBefore(told.begun().end(), known.forced())) {
+            return refuse(
+                    HelloReason.LOG_OLD,
+                    "entry " + known.forced().orElseThrow() + " was acknowledged, "
+                            + told.begun()
+                                    .end()
+                                    .map(end -> "the log ends at entry " + end)
+                                    .orElse("the log is empty"));
+        }
+        if (told.begun().voteTerm() < known.voteTerm()) {
+            return refuse(
+                    HelloReason.VOTE_OLD,
+                    "term " + known.voteTerm() + " was reported, the vote file has term "
+                            + told.begun().voteTerm());
+        }
+        return new HelloVerdict.AcceptUnlessPreviousStartRuns(false);
+    }
+
+    private static boolean endsBefore(Optional<LogPosition> end, Optional<LogPosition> acknowledged) {
+        return acknowledged.isPresent() && (end.isEmpty() || end.get().compareTo(acknowledged.get()) < 0);
+    }
+
+    private static HelloVerdict refuse(HelloReason reason, String evidence) {
+        return new HelloVerdict.Refuse(reason, evidence);
+    }
+
+    /** The verdict of a member on the facts of another one. */
+    public sealed interface HelloVerdict {
+        /**
+         * Nothing in this member's records speaks against the other member.
+         *
+         * @param joins whether it is unformed because it joins a running cluster; it never had a vote
+         */
+        record Accept(boolean joins) implements HelloVerdict {
+            static final Accept PLAIN = new Accept(false);
+        }
+
+        /**
+         * It may run unless the previously accepted start still answers at the member's address.
+         *
+         * @param joins see {@link Accept}
+         */
+        record AcceptUnlessPreviousStartRuns(boolean joins) implements HelloVerdict {}
+
+        /** This member cannot tell yet. */
+        record NotYet() implements HelloVerdict {}
+
+        /**
+         * It must not run.
+         *
+         * @param evidence the evidence from this member's records, in a few words for the operator; printable ASCII
+         */
+        record Refuse(HelloReason reason, String evidence) implements HelloVerdict {
+            /** Explains to operators why the refused member ends, and what to do. */
+            String text(MemberId by) {
+                if (reason == HelloReason.REPLACED) {
+                    return "The cluster has removed this member and continues without it. Member " + by.name()
+                            + " reports: " + evidence + ". " + reason.remedy();
+                }
+                return "Member " + by.name() + " refused this member: " + reason.sentence + " (" + evidence + "). "
+                        + reason.remedy();
+            }
+        }
+    }
+
+    /** Why a member refuses to let another one run. The number is part of the messages: never change or reuse it. */
+    public enum HelloReason {
+        OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "it belongs to another cluster"),
+        /** Ends the member with the same fault as a running member that detects its own removal. */
+        REPLACED(2, MessageCode.MEMBER_REMOVED, false, "the cluster has replaced or removed this member"),
+        BEGUN_ANEW(
+                3,
+                MessageCode.HELLO_BEGUN_ANEW,
+                false,
+                "it knows this member from another data directory: this one is new, the disk was lost, or two machines use"
+                        + " the same identity"),
+        FORMED_BEFORE(
+                4,
+                MessageCode.HELLO_BEGUN_ANEW,
+                false,
+                "it knows that this member has run before, but the data directory says that it has not: the directory is an"
+                        + " older copy"),
+        LOG_OLD(
+                5,
+                MessageCode.HELLO_STATE_OLD,
+                false,
+                "this member has acknowledged more than its log holds: the log was lost or replaced by an older copy"),
+        VOTE_OLD(
+                6,
+                MessageCode.HELLO_STATE_OLD,
+                false,
+                "this member has taken part in a later term than its vote file shows: the file was replaced by an older"
+                        + " copy"),
+        NEWER_START(
+                7,
+                MessageCode.HELLO_START_SUPERSEDED,
+                false,
+                "it has seen a newer start of this member: this data directory is an older copy, or another copy of it was"
+                        + " started since"),
+        TWIN_START(
+                8,
+                MessageCode.HELLO_START_SUPERSEDED,
+                false,
+                "it has seen another start with the same number: two copies of this member's data directory were started"),
+        /** The member keeps asking for a while, because the older process may be shutting down. */
+        RUNS_TWICE(9, MessageCode.HELLO_RUNS_TWICE, true, "an earlier start of this member is still running");
+
+        private static final String REPLACE =
+                "Never restore or copy a member: replace it with a new one, which starts with an empty data directory"
+                        + " and catches up from the others.";
+
+        private final int number;
+        private final MessageCode fault;
+        private final boolean passing;
+        private final String sentence;
+
+        HelloReason(int number, MessageCode fault, boolean passing, String sentence) {
+            this.number = number;
+            this.fault = fault;
+            this.passing = passing;
+            this.sentence = sentence;
+        }
+
+        int number() {
+            return number;
+        }
+
+        public MessageCode fault() {
+            return fault;
+        }
+
+        /** True if the refusal may resolve itself within seconds. */
+        boolean isTemporary() {
+            return passing;
+        }
+
+        /** The reason in words, to follow the name of the refusing member. */
+        String sentence() {
+            return sentence;
+        }
+
+        private String remedy() {
+            return switch (this) {
+                case OTHER_CLUSTER -> "Put the matching configuration, tls and data together.";
+                case REPLACED ->
+                    "If that was intended, shred its home and never start it again. Its id cannot be used again: to"
+                            + " have a member here again, create a new home.";
+                case RUNS_TWICE, TWIN_START, NEWER_START ->
+                    "Find the other process with this member's identity and stop one of the two. Run a data directory"
+                            + " on one machine only, and never run a copy of it. If you are not certain which one is"
+                            + " the original: " + REPLACE;
+                case BEGUN_ANEW, FORMED_BEFORE, LOG_OLD, VOTE_OLD ->
+                    "If a volume is not mounted or the path is wrong, fix that. Otherwise: " + REPLACE;
+            };
+        }
+
+        static HelloReason of(int number) {
+            for (HelloReason reason : values()) {
+                if (reason.number == number) {
+                    return reason;
+                }
+            }
+            throw new IllegalArgumentException("no reason has number " + number);
+        }
+    }
+}

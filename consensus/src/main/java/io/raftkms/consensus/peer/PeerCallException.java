@@ -1,0 +1,28 @@
+package io.raftkms.consensus.peer;
+
+import java.util.OptionalLong;
+
+/** A call to another member got no reply: the requested action may or may not have happened. */
+public final class PeerCallException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private final long groupWithout;
+
+    public PeerCallException(String message, Throwable cause) {
+        this(message, cause, OptionalLong.empty());
+    }
+
+    /** @param groupWithout see {@link #groupWithout()} */
+    public PeerCallException(String message, Throwable cause, OptionalLong groupWithout) {
+        super(message, cause);
+        this.groupWithout = groupWithout.orElse(-1);
+    }
+
+    /**
+     * If the other member refused the call because this one is not in the committed membership, the index of that
+     * configuration entry; empty on any other failure.
+     */
+    public OptionalLong groupWithout() {
+        return groupWithout < 0 ? OptionalLong.empty() : OptionalLong.of(groupWithout);
+    }
+}

@@ -1,0 +1,34 @@
+package io.raftkms.consensus.peer;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers the calls of other members on the peer port. The bytes are messages defined by the signer. */
+public interface PeerHandler {
+    /** Handles a signing request that a follower forwards. The future must complete within the deadline. */
+    CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline);
+
+    CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
+
+    /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
+    default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+    }
+
+    /** Takes a relay's report, and answers with what the relay has to know about the cluster. */
+    default CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+    }
+
+    /**
+     * Called when the certificate at the other end of a connection is rejected: it belongs to another cluster or an
+     * unexpected member, or it is out of date. Called for every such handshake, from any thread; must return at
+     * once.
+     *
+     * @param fault {@link MessageCode#IDENTITY_MISMATCH} or one of the {@code TLS_CERTIFICATE_} faults
+     */
+    default void refused(MessageCode fault, String detail) {}
+}

@@ -1,0 +1,66 @@
+package io.raftkms.consensus.peer;
+
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.peer.PeerClients.PeerChannel;
+import io.raftkms.consensus.ratis.CallFailure;
+import io.raftkms.consensus.ratis.PeerMethods;
+import io.raftkms.consensus.tls.RelayTls;
+import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+import javax.net.ssl.SSLException;
+
+/**
+ * A relay's connection to the peer port of one member. It stays open, and reconnects by itself. Calls fail with
+ * {@link PeerCallException}; cancelling a future cancels its call.
+ */
+public interface RelayChannel extends AutoCloseable {
+    CompletableFuture<byte[]> sign(byte[] request, Duration deadline);
+
+    CompletableFuture<byte[]> status(byte[] request, Duration deadline);
+
+    /** Does not block. */
+    @Override
+    void close();
+
+    /** Why a call failed, without the member's address. The words do not change with each attempt. */
+    static String whyFailed(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null) {
+            root = root.getCause();
+        }
+        // TLS 1.3 lets the client finish its handshake first, so a refusal can look like a closed connection.
+        return root instanceof SSLException || root instanceof ClosedChannelException
+                ? "it does not accept the relay's certificate, or runs a release without relays; its log says which"
+                : CallFailure.of(failure);
+    }
+
+    /**
+     * Begins to connect.
+     *
+     * @param executor completes the futures of replies
+     * @param timer schedules reconnection attempts
+     */
+    static RelayChannel open(HostPort port, RelayTls tls, Executor executor, ScheduledExecutorService timer) {
+        PeerChannel channel =
+                new PeerChannel(HostPort.of(port.host(), port.port()), port, tls.forChannels(), executor, timer);
+        return new RelayChannel() {
+            @Override
+            public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
+                return channel.call(PeerMethods.RELAY_SIGN, request, deadline);
+            }
+
+            @Override
+            public CompletableFuture<byte[]> status(byte[] request, Duration deadline) {
+                return channel.call(PeerMethods.RELAY_STATUS, request, deadline);
+            }
+
+            @Override
+            public void close() {
+                channel.end();
+            }
+        };
+    }
+}

@@ -1,0 +1,72 @@
+package io.raftkms.consensus.ratis;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+
+/**
+ * The gRPC methods of the peer port. Messages are plain bytes that the signer encodes and decodes; the transport
+ * does not interpret them.
+ */
+public final class PeerMethods {
+    /** The largest request of a validator node: a vote with a vote extension of 1 MiB. */
+    private static final int MAX_REQUEST_BYTES = 1_056_218;
+
+    /** The most that the signer's own message may add to the request in it. */
+    private static final int ENVELOPE_BYTES = 64 * 1024;
+
+    /** The longest message on the peer port in either direction. A longer one makes the call fail. */
+    public static final int MAX_MESSAGE_BYTES = MAX_REQUEST_BYTES + ENVELOPE_BYTES;
+
+    public static final String SERVICE = "raftkms.Peer";
+    public static final MethodDescriptor<byte[], byte[]> SIGN = method("Sign");
+    public static final MethodDescriptor<byte[], byte[]> STATUS = method("Status");
+    /**
+     * Answered for every certificate of the cluster, even if it does not belong to a current member: a removed
+     * member has to learn that it was removed.
+     */
+    public static final MethodDescriptor<byte[], byte[]> HELLO = method("Hello");
+    /** A method that no version offers: see {@code ConnectionProbe}. */
+    public static final MethodDescriptor<byte[], byte[]> PROBE = method("Probe");
+
+    /** A relay asks for a signature. */
+    public static final MethodDescriptor<byte[], byte[]> RELAY_SIGN = method("RelaySign");
+    /** A relay reports on itself, and learns about the cluster. */
+    public static final MethodDescriptor<byte[], byte[]> RELAY_STATUS = method("RelayStatus");
+
+    private PeerMethods() {}
+
+    static boolean isOfRelays(MethodDescriptor<?, ?> method) {
+        String name = method.getFullMethodName();
+        return name.equals(RELAY_SIGN.getFullMethodName()) || name.equals(RELAY_STATUS.getFullMethodName());
+    }
+
+    private static MethodDescriptor<byte[], byte[]> method(String name) {
+        return MethodDescriptor.<byte[], byte[]>newBuilder()
+                .setType(MethodDescriptor.MethodType.UNARY)
+                .setFullMethodName(MethodDescriptor.generateFullMethodName(SERVICE, name))
+                .setRequestMarshaller(Bytes.INSTANCE)
+                .setResponseMarshaller(Bytes.INSTANCE)
+                .build();
+    }
+
+    private enum Bytes implements MethodDescriptor.Marshaller<byte[]> {
+        INSTANCE;
+
+        @Override
+        public InputStream stream(byte[] value) {
+            return new ByteArrayInputStream(value);
+        }
+
+        @Override
+        public byte[] parse(InputStream stream) {
+            try {
+                return stream.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+}

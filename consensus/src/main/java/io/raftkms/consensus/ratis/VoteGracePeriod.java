@@ -1,0 +1,57 @@
+package io.raftkms.consensus.ratis;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.apache.ratis.protocol.RaftPeerId;
+
+/**
+ * Gives a candidate that has this member's vote time to become leader. Applies only until a leader has committed an
+ * entry for the first time since this member's start. Members that have just started need longer for their first
+ * entry than an election timeout. In that time a second candidate would win its pre-vote and end the first
+ * candidate's term, a third one would end the second's, and so on.
+ *
+ * <p>It refuses only pre-votes, which promise nothing. Real votes follow the normal rules of Raft.
+ */
+public final class VoteGracePeriod {
+    private final long patience;
+    private final LongSupplier nanoTime;
+    private Vote last;
+    private boolean over;
+
+    private record Vote(RaftPeerId candidate, long term, long at) {}
+
+    /**
+     * @param patience how long a candidate has, from the moment it gets the vote
+     * @param nanoTime the clock, like {@link System#nanoTime}
+     */
+    public VoteGracePeriod(Duration patience, LongSupplier nanoTime) {
+        this.patience = patience.toNanos();
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Called when a candidate requests this member's vote, or when this member votes for itself. Only the first
+     * candidate of a term counts, as for the vote itself.
+     */
+    public synchronized void voted(RaftPeerId candidate, long term) {
+        if (last == null || term > last.term()) {
+            last = new Vote(candidate, term, nanoTime.getAsLong());
+        }
+    }
+
+    /** True if this candidate may get a pre-vote now. */
+    public synchronized boolean allows(RaftPeerId candidate) {
+        return over
+                || last == null
+                || last.candidate().equals(candidate)
+                || nanoTime.getAsLong() - last.at() > patience;
+    }
+
+    /**
+     * Called when a leader has committed an entry. From then on pre-votes are never refused, so that a lost leader
+     * is replaced as fast as possible.
+     */
+    public synchronized void end() {
+        over = true;
+    }
+}

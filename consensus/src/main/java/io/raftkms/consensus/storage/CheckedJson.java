@@ -1,0 +1,183 @@
+package io.raftkms.consensus.storage;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.protocol.Sha256;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Small JSON files that people may read but not edit. The last field, {@code sha256}, is the checksum of the others.
+ * Reading accepts only exactly the bytes that writing produces, so every flipped bit is detected.
+ */
+public final class CheckedJson {
+    private static final String CHECKSUM = "sha256";
+    private static final JsonMapper MAPPER = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+    private static final ObjectWriter WRITER =
+            MAPPER.writer(new DefaultPrettyPrinter().withObjectIndenter(new DefaultIndenter("  ", "\n")));
+
+    private CheckedJson() {}
+
+    static ObjectNode object() {
+        return MAPPER.createObjectNode();
+    }
+
+    static byte[] encode(ObjectNode fields) {
+        ObjectNode checked = fields.deepCopy();
+        checked.put(CHECKSUM, Sha256.hex(text(fields)));
+        return text(checked);
+    }
+
+    static ObjectNode decode(byte[] bytes) throws DamagedFileException {
+        JsonNode node;
+        try {
+            node = MAPPER.readTree(bytes);
+        } catch (IOException e) {
+            throw new DamagedFileException("it is not JSON", e);
+        }
+        if (!(node instanceof ObjectNode fields) || fields.remove(CHECKSUM) == null) {
+            throw new DamagedFileException("it has no checksum");
+        }
+        if (!Arrays.equals(encode(fields), bytes)) {
+            throw new DamagedFileException("its content does not match its checksum");
+        }
+        return fields;
+    }
+
+    private static byte[] text(ObjectNode fields) {
+        try {
+            return (WRITER.writeValueAsString(fields) + "\n").getBytes(StandardCharsets.UTF_8);
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a tree of plain values is always writable", e);
+        }
+    }
+
+    /** Reads the fields of a {@link CheckedJson} file by name and type. */
+    static final class Fields {
+        private final ObjectNode node;
+
+        /**
+         * @throws UnknownFormatException if the field {@code format} has another value than the one that this program
+         *     writes
+         */
+        Fields(ObjectNode node, int format) throws DamagedFileException {
+            this.node = node;
+            long found = number("format");
+            if (found != format) {
+                throw new UnknownFormatException(found, format);
+            }
+        }
+
+        private Fields(ObjectNode node) {
+            this.node = node;
+        }
+
+        /** The nested objects of an object field, by name. */
+        Map<String, Fields> objects(String name) throws DamagedFileException {
+            if (!(node.path(name) instanceof ObjectNode parent)) {
+                throw new DamagedFileException("it has no object " + name);
+            }
+            Map<String, Fields> objects = new TreeMap<>();
+            for (Map.Entry<String, JsonNode> field : parent.properties()) {
+                if (!(field.getValue() instanceof ObjectNode object)) {
+                    throw new DamagedFileException("it has no object " + field.getKey());
+                }
+                objects.put(field.getKey(), new Fields(object));
+            }
+            return objects;
+        }
+
+        String text(String name) throws DamagedFileException {
+            JsonNode value = node.path(name);
+            if (!value.isTextual()) {
+                throw new DamagedFileException("it has no text " + name);
+            }
+            return value.textValue();
+        }
+
+        /** A whole number, at least 0. */
+        long number(String name) throws DamagedFileException {
+            JsonNode value = node.path(name);
+            if (!value.canConvertToLong() || !value.isIntegralNumber() || value.longValue() < 0) {
+                throw new DamagedFileException("it has no number " + name);
+            }
+            return value.longValue();
+        }
+
+        boolean bool(String name) throws DamagedFileException {
+            JsonNode value = node.path(name);
+            if (!value.isBoolean()) {
+                throw new DamagedFileException("it has no true or false " + name);
+            }
+            return value.booleanValue();
+        }
+
+        /** A log position from two fields, which must both be present or both absent. */
+        Optional<LogPosition> position(String term, String index) throws DamagedFileException {
+            if (!node.has(term) && !node.has(index)) {
+                return Optional.empty();
+            }
+            return Optional.of(new LogPosition(number(term), number(index)));
+        }
+    }
+
+    /** A file exists but is not what this program wrote. The message states the reason, without the path. */
+    public static class DamagedFileException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        DamagedFileException(String reason) {
+            super(reason);
+        }
+
+        DamagedFileException(String reason, Throwable cause) {
+            super(reason, cause);
+        }
+    }
+
+    /**
+     * A file is intact, but has a format that this program does not know. It is not damaged: the program that wrote it
+     * can read it, so the operator has to react differently than to damage.
+     */
+    static final class UnknownFormatException extends DamagedFileException {
+        private static final long serialVersionUID = 1L;
+
+        UnknownFormatException(long found, long known) {
+            super("it has format " + found + ", this version of raftkms knows only " + known);
+        }
+
+        UnknownFormatException(String reason, Throwable cause) {
+            super(reason, cause);
+        }
+
+        /**
+         * The exception that refuses the start.
+         *
+         * @param what the name of the file for operators, for example "run record"
+         */
+        MemberFaultException refusal(String what, Path file) {
+            return new MemberFaultException(
+                    MessageCode.FORMAT_VERSION_UNKNOWN,
+                    "The " + what + " " + file + " was written by another version of raftkms: " + getMessage() + ". "
+                            + Remedy.NEWER_PROGRAM,
+                    this);
+        }
+    }
+}

@@ -1,0 +1,206 @@
+package io.raftkms.consensus.storage;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault.Remedy;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+
+/**
+ * The member's {@code data/} directory and the paths of the files in it.
+ *
+ * @param root the directory itself
+ */
+public record DataDirectory(Path root) {
+    public DataDirectory {
+        root = root.toAbsolutePath().normalize();
+    }
+
+    public Path identity() {
+        return root.resolve("identity.json");
+    }
+
+    /** The number and id of the current start, and the last applied entry. */
+    public Path run() {
+        return root.resolve("run.json");
+    }
+
+    /** This member's records of the other members, and the state of its own formation. */
+    public Path peers() {
+        return root.resolve("peers.json");
+    }
+
+    /** The membership for the next start, if it differs from raftkms.toml. */
+    public Path members() {
+        return root.resolve("members.json");
+    }
+
+    /** Ratis' storage directory: one directory per Raft group in it. */
+    public Path raft() {
+        return root.resolve("raft");
+    }
+
+    /** The watermark: the marks, recorded separately from Raft's files. */
+    public Path watermark() {
+        return root.resolve("watermark");
+    }
+
+    /** Exists from the first start after a restore until the ledger distrusts its marks: see {@link RestoreMark}. */
+    public Path restored() {
+        return root.resolve("restored");
+    }
+
+    /** The last guesses from which this member has signed. */
+    public Path guesses() {
+        return root.resolve("guesses");
+    }
+
+    /** The directory with the positions below which this member gives no new signature shares. */
+    public Path givenShares() {
+        return root.resolve("given-shares");
+    }
+
+    public Path drained() {
+        return root.resolve("drained");
+    }
+
+    /** The names of relays that may not ask for anything. */
+    public Path revokedRelays() {
+        return root.resolve("revoked-relays");
+    }
+
+    public Path lockFile() {
+        return root.resolve("lock");
+    }
+
+    /**
+     * Creates the directory with mode 0700 if it is missing; its parent must exist.
+     *
+     * @throws IOException if it cannot be created, or a file has its name
+     */
+    public void create() throws IOException {
+        if (!Files.isDirectory(root)) {
+            DurableFiles.createDirectory(root);
+        }
+    }
+
+    /**
+     * Locks the directory for this process, until the lock is closed or the process ends.
+     *
+     * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_IN_USE} if another process has locked it, {@link
+     *     MessageCode#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
+     */
+    public DataLock lock() throws MemberFaultException {
+        if (!Files.isDirectory(root)) {
+            throw new MemberFaultException(
+                    MessageCode.DATA_DIRECTORY_UNUSABLE,
+                    "There is no data directory " + root
+                            + ". If a volume is not mounted or the path is wrong, fix that."
+                            + " Only init creates the directory, for a new member; start never does.");
+        }
+        try {
+            return DataLock.take(this);
+        } catch (IOException e) {
+            throw new MemberFaultException(
+                    MessageCode.DATA_DIRECTORY_UNUSABLE,
+                    "Cannot lock " + lockFile() + ": " + DiskFault.reason(e) + ". " + Remedy.ACCESS,
+                    e);
+        }
+    }
+
+    /** An operating system lock on {@code data/lock}. Two processes on one data directory could sign twice. */
+    public static final class DataLock implements AutoCloseable {
+        private final FileChannel channel;
+
+        private DataLock(FileChannel channel) {
+            this.channel = channel;
+        }
+
+        private static DataLock take(DataDirectory directory) throws IOException, MemberFaultException {
+            FileChannel channel = FileChannel.open(
+                    directory.lockFile(), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+            FileLock lock;
+            try {
+                lock = channel.tryLock();
+            } catch (OverlappingFileLockException e) {
+                // This process already holds the lock. Do not close the channel: POSIX releases all locks of a process
+                // on a
+                // file as soon as the process closes any descriptor of that file.
+                throw locked(directory, "this process", e);
+            } catch (IOException e) {
+                channel.close();
+                throw e;
+            }
+            if (lock == null) {
+                String holder = holder(channel);
+                channel.close();
+                throw locked(directory, holder, null);
+            }
+            byte[] pid = ("process " + ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
+            channel.truncate(0);
+            channel.write(ByteBuffer.wrap(pid), 0);
+            return new DataLock(channel);
+        }
+
+        private static MemberFaultException locked(DataDirectory directory, String holder, Throwable cause) {
+            return new MemberFaultException(
+                    MessageCode.DATA_DIRECTORY_IN_USE,
+                    "The data directory " + directory.root() + " is in use by " + holder + ". Only one member may use a"
+                            + " directory: stop that process first, or give this member its own home.",
+                    cause);
+        }
+
+        private static String holder(FileChannel channel) {
+            ByteBuffer text = ByteBuffer.allocate(64);
+            try {
+                channel.read(text, 0);
+            } catch (IOException e) {
+                return "another process";
+            }
+            String holder = new String(text.array(), 0, text.position(), StandardCharsets.US_ASCII).trim();
+            return holder.matches("process \\d+") ? holder : "another process";
+        }
+
+        /** Releases the lock. */
+        @Override
+        public void close() throws IOException {
+            channel.close();
+        }
+    }
+
+    /**
+     * Finds the process that has locked a data directory. Does not try to lock it, because that could briefly prevent a
+     * member from starting. Linux lists its locks in {@code /proc/locks}; on other systems the holder is unknown.
+     */
+    static final class LockHolder {
+        private static final Path LOCKS = Path.of("/proc/locks");
+
+        private LockHolder() {}
+
+        /** The process id of the holder; empty if the kernel lists none, which proves little inside a container. */
+        static Optional<Long> of(DataDirectory directory) {
+            try {
+                Object inode = Files.getAttribute(directory.lockFile(), "unix:ino");
+                for (String line :
+                        Files.readString(LOCKS, StandardCharsets.US_ASCII).split("\n")) {
+                    // 1: POSIX  ADVISORY  WRITE 4711 08:01:131 0 EOF
+                    String[] words = line.trim().split("\\s+");
+                    if (words.length >= 6 && words[5].endsWith(":" + inode)) {
+                        return Optional.of(Long.parseLong(words[4]));
+                    }
+                }
+            } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
+                return Optional.empty();
+            }
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package io.raftkms.consensus.storage;
+
+import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/**
+ * Writes files so that they survive a power failure: fsyncs the content first, then the directory. A reader sees either
+ * the old or the new file, never a mixture. After any {@link IOException} the content of the disk is unknown.
+ *
+ * <p>Files are written through streams, not channels. An interrupt would close a channel in the middle of a write,
+ * which would look like a disk failure although somebody only asked the thread to stop.
+ */
+public final class DurableFiles {
+    /** A prefix and not a suffix, because Ratis would read {@code log_inprogress_7.anything} as a segment. */
+    private static final String TEMPORARY_PREFIX = ".new-";
+
+    private DurableFiles() {}
+
+    public static void replace(Path file, byte[] content) throws IOException {
+        Path temporary = temporary(file);
+        try (FileOutputStream out = open(temporary)) {
+            out.write(content);
+            out.getFD().sync();
+        }
+        moveIntoPlace(temporary, file);
+    }
+
+    /**
+     * Creates a file that must not exist yet.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if it exists; it is not changed then
+     */
+    public static void create(Path file, byte[] content) throws IOException {
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        FileOwner.copyFromDirectory(file);
+        try (FileOutputStream out = new FileOutputStream(file.toFile())) {
+            out.write(content);
+            out.getFD().sync();
+        }
+        forceDirectory(file.getParent());
+    }
+
+    /**
+     * Replaces the file with a durable copy of itself, so that the disk afterwards has the content that the page cache
+     * shows. A plain fsync does not achieve this if an earlier fsync failed, because Linux then marks the pages clean.
+     */
+    public static void rewrite(Path file) throws IOException {
+        copy(file, file);
+    }
+
+    static void copy(Path from, Path file) throws IOException {
+        Path temporary = temporary(file);
+        try (FileInputStream in = new FileInputStream(from.toFile());
+                FileOutputStream out = open(temporary)) {
+            in.transferTo(out);
+            out.getFD().sync();
+        }
+        moveIntoPlace(temporary, file);
+    }
+
+    /**
+     * Creates a temporary hard link to a file. The link keeps pointing to this file even if another one replaces the
+     * original name.
+     *
+     * @param name the name that {@link #putLink} will give it later; determines the temporary name
+     * @throws NoSuchFileException if the file does not exist, or was just being replaced
+     */
+    public static Path link(Path file, Path name) throws IOException {
+        Path temporary = temporary(name);
+        Files.deleteIfExists(temporary);
+        return Files.createLink(temporary, file);
+    }
+
+    /** Moves a temporary link to its final name. Does not fsync the directory. */
+    static void putLink(Path temporary, Path name) throws IOException {
+        Files.move(temporary, name, ATOMIC_MOVE, REPLACE_EXISTING);
+        // If both names already referred to the same file, the move did nothing and the temporary name is left over.
+        Files.deleteIfExists(temporary);
+    }
+
+    public static void force(Path file) throws IOException {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.getFD().sync();
+        }
+    }
+
+    /**
+     * Fsyncs a directory, which makes the names in it durable. An interrupt does not abort this; the thread stays
+     * interrupted.
+     */
+    public static void forceDirectory(Path directory) throws IOException {
+        boolean interrupted = Thread.interrupted();
+        try {
+            while (true) {
+                try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                    channel.force(true);
+                    return;
+                } catch (ClosedByInterruptException e) {
+                    interrupted = true;
+                    Thread.interrupted();
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /** Creates a directory with mode 0700 and makes it durable; its parent must exist. */
+    public static void createDirectory(Path directory) throws IOException {
+        Files.createDirectory(
+                directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        FileOwner.copyFromDirectory(directory);
+        forceDirectory(directory.toAbsolutePath().getParent());
+    }
+
+    /**
+     * Deletes temporary files that an interrupted {@link #replace}, {@link #rewrite} or {@link #link} left in a
+     * directory, which need not exist.
+     */
+    static void deleteTemporaries(Path directory) throws IOException {
+        try (DirectoryStream<Path> left = Files.newDirectoryStream(directory, TEMPORARY_PREFIX + "*")) {
+            for (Path file : left) {
+                Files.delete(file);
+            }
+        } catch (NoSuchFileException e) {
+            return;
+        }
+    }
+
+    private static Path temporary(Path file) {
+        return file.resolveSibling(TEMPORARY_PREFIX + file.getFileName());
+    }
+
+    private static FileOutputStream open(Path temporary) throws IOException {
+        Files.deleteIfExists(temporary);
+        Files.createFile(temporary, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        FileOwner.copyFromDirectory(temporary);
+        return new FileOutputStream(temporary.toFile());
+    }
+
+    private static void moveIntoPlace(Path temporary, Path file) throws IOException {
+        Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
+        forceDirectory(file.toAbsolutePath().getParent());
+    }
+}

@@ -1,0 +1,174 @@
+package io.raftkms.consensus.storage;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DiskFault.Remedy;
+import io.raftkms.consensus.storage.LogScan.SegmentScan;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The membership file of Ratis, {@code raft-meta.conf}: the newest configuration entry. If Ratis cannot read the file,
+ * it only logs that and continues with the configured members. After a change of membership these are the wrong
+ * members, and a majority of them could commit entries.
+ *
+ * <p>The last durable version of the file has a second name, a hard link that Ratis does not know, because Ratis
+ * replaces the file with an empty one when a write fails (decision 0009).
+ */
+public final class GroupFile {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupFile.class);
+
+    private final Path file;
+    private final Path forced;
+
+    GroupFile(RaftFiles files) {
+        file = files.configurationFile();
+        forced = files.forcedConfigurationFile();
+    }
+
+    /**
+     * The membership file of a Raft directory.
+     *
+     * @param current {@code raft/GROUP-UUID/current}
+     */
+    public static GroupFile in(Path current) {
+        return new GroupFile(new RaftFiles(current));
+    }
+
+    /**
+     * Makes sure that this membership or a later one is durable in the file when this method returns. Ratis only logs a
+     * failed write, and never fsyncs the directory. If the file has an older membership, this method replaces it:
+     * either Ratis' write failed, or an entry applied at the same time replaced the newer file.
+     */
+    public void require(LogEntryProto group) throws IOException {
+        if (indexIn(file) >= group.getIndex()) {
+            DurableFiles.force(file);
+        } else {
+            DurableFiles.replace(file, group.toByteArray());
+        }
+        keep(group);
+        DurableFiles.forceDirectory(file.getParent());
+    }
+
+    /**
+     * Gives the file its second name. Ratis may replace the file at any moment, so this checks the content through a
+     * temporary link first.
+     */
+    private void keep(LogEntryProto group) throws IOException {
+        try {
+            Path held = DurableFiles.link(file, forced);
+            if (indexIn(held) >= group.getIndex()) {
+                DurableFiles.putLink(held, forced);
+                return;
+            }
+        } catch (NoSuchFileException replacedMeanwhile) {
+            // Treat it like an older file.
+        }
+        DurableFiles.replace(forced, group.toByteArray());
+    }
+
+    private static long indexIn(Path file) throws IOException {
+        try {
+            LogEntryProto there = LogEntryProto.parseFrom(Files.readAllBytes(file));
+            return there.hasConfigurationEntry() ? there.getIndex() : -1;
+        } catch (NoSuchFileException | InvalidProtocolBufferException notWritten) {
+            return -1;
+        }
+    }
+
+    public Path path() {
+        return file;
+    }
+
+    /**
+     * Replaces an empty file with the last durable version, as if the failed write had never been attempted. This is
+     * correct only if the log contains the membership that was to be written: this member applied it from its own log,
+     * after the newest snapshot. Otherwise the empty file stays and {@link #check} refuses it, because the lost
+     * membership may have come with a snapshot and is then unknown here.
+     *
+     * @param applied the last entry that this member is known to have applied; a later snapshot came from another
+     *     member
+     */
+    static void restore(RaftFiles files, int maxRecordBytes, Optional<LogPosition> applied)
+            throws IOException, MemberFaultException {
+        Path file = files.configurationFile();
+        Path forced = files.forcedConfigurationFile();
+        if (!Files.exists(file) || Files.size(file) > 0 || !Files.exists(forced)) {
+            return;
+        }
+        long snapshot =
+                files.newestSnapshot().map(newest -> newest.last().index()).orElse(-1L);
+        boolean own = snapshot <= applied.map(LogPosition::index).orElse(-1L);
+        if (own && logHasGroupBehind(snapshot, files, maxRecordBytes)) {
+            LOG.warn("{} is empty after a failed write; restored the last durable membership", file);
+            DurableFiles.copy(forced, file);
+        }
+    }
+
+    private static boolean logHasGroupBehind(long index, RaftFiles files, int maxRecordBytes)
+            throws IOException, MemberFaultException {
+        boolean[] found = new boolean[1];
+        for (RaftFiles.Segment segment : files.segments()) {
+            SegmentScan.scan(
+                    segment,
+                    maxRecordBytes,
+                    entry -> found[0] |= entry.hasConfigurationEntry() && entry.getIndex() > index);
+        }
+        return found[0];
+    }
+
+    /**
+     * Requires the file if there is a snapshot or the log does not begin with its first entry: the log may then lack
+     * the current membership, and Ratis would use the configured members.
+     */
+    static void requireExists(RaftFiles files) throws MemberFaultException {
+        boolean begun;
+        try {
+            begun = files.newestSnapshot().isPresent()
+                    || files.segments().stream().findFirst().stream().anyMatch(first -> first.start() > 0);
+        } catch (IOException e) {
+            throw DiskFault.reading(files.current(), e);
+        }
+        if (begun && !Files.exists(files.configurationFile())) {
+            throw new MemberFaultException(
+                    MessageCode.RAFT_GROUP_FILE_DAMAGED,
+                    "The membership file " + files.configurationFile() + " is missing, although there is a snapshot or"
+                            + " the log lacks its first entries: the members of the cluster are unknown here. "
+                            + Remedy.REPLACE);
+        }
+    }
+
+    /**
+     * Checks that the file is readable. A missing file passes, because Ratis writes it only after the first entry;
+     * {@link #requireExists} checks when it must exist.
+     */
+    static void check(Path file) throws IOException, MemberFaultException {
+        if (!Files.exists(file)) {
+            return;
+        }
+        try {
+            if (LogEntryProto.parseFrom(Files.readAllBytes(file)).hasConfigurationEntry()) {
+                return;
+            }
+        } catch (InvalidProtocolBufferException e) {
+            throw damaged(file, e);
+        }
+        throw damaged(file, null);
+    }
+
+    private static MemberFaultException damaged(Path file, Exception cause) {
+        return new MemberFaultException(
+                MessageCode.RAFT_GROUP_FILE_DAMAGED,
+                "The membership file " + file
+                        + " does not list the members of a Raft group, and no other file here reliably does. "
+                        + Remedy.REPLACE,
+                cause);
+    }
+}

@@ -1,0 +1,116 @@
+package io.raftkms.consensus.storage;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.CheckedJson.DamagedFileException;
+import io.raftkms.consensus.storage.CheckedJson.Fields;
+import io.raftkms.consensus.storage.CheckedJson.UnknownFormatException;
+import io.raftkms.consensus.storage.DiskFault.Remedy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/**
+ * The identity of a member, from {@code identity.json}. The file is written once when the member is created, read by
+ * every start and never changed.
+ *
+ * @param clusterId 1-64 printable ASCII characters without blanks
+ * @param joins whether the member was created to join a running cluster; it is then never one of the members that form
+ *     the cluster
+ */
+public record Identity(String clusterId, MemberId member, boolean joins) {
+    private static final int FORMAT = 1;
+
+    public Identity(String clusterId, MemberId member) {
+        this(clusterId, member, false);
+    }
+
+    public Identity {
+        if (!clusterId.matches("[!-~]{1,64}")) {
+            throw new IllegalArgumentException("cluster id is 1-64 printable characters, not " + clusterId);
+        }
+    }
+
+    /**
+     * Writes the identity of a new member and makes it durable.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if there is already one; it is not changed then
+     */
+    public void create(DataDirectory directory) throws IOException {
+        DurableFiles.create(directory.identity(), encode());
+    }
+
+    /**
+     * Reads the identity.
+     *
+     * @throws MemberFaultException {@link MessageCode#IDENTITY_MISSING}, {@link MessageCode#IDENTITY_DAMAGED} or {@link
+     *     MessageCode#FORMAT_VERSION_UNKNOWN}
+     */
+    public static Identity read(DataDirectory directory) throws MemberFaultException {
+        Path file = directory.identity();
+        try {
+            return decode(Files.readAllBytes(file));
+        } catch (NoSuchFileException e) {
+            throw new MemberFaultException(
+                    MessageCode.IDENTITY_MISSING,
+                    "There is no identity at " + file + ". Only init creates one, for a new member; start never does. "
+                            + Remedy.MOUNT_OR_REPLACE,
+                    e);
+        } catch (UnknownFormatException e) {
+            throw e.refusal("identity file", file);
+        } catch (DamagedFileException e) {
+            throw new MemberFaultException(
+                    MessageCode.IDENTITY_DAMAGED,
+                    "The identity file " + file + " is damaged: " + e.getMessage() + ". " + Remedy.REPLACE,
+                    e);
+        } catch (IOException e) {
+            throw DiskFault.reading(file, e);
+        }
+    }
+
+    /**
+     * Compares the identity with the configuration.
+     *
+     * @throws MemberFaultException {@link MessageCode#IDENTITY_MISMATCH} if they differ
+     */
+    public void require(DataDirectory directory, String configuredCluster, MemberId configuredMember)
+            throws MemberFaultException {
+        if (!clusterId.equals(configuredCluster)) {
+            throw mismatch(directory, "a member of another cluster: " + clusterId, "cluster " + configuredCluster);
+        }
+        if (!member.equals(configuredMember)) {
+            throw mismatch(directory, "another member: " + member, "member " + configuredMember);
+        }
+    }
+
+    private static MemberFaultException mismatch(DataDirectory directory, String found, String configured) {
+        return new MemberFaultException(
+                MessageCode.IDENTITY_MISMATCH,
+                "The identity " + directory.identity() + " belongs to " + found + ", but the configuration belongs to "
+                        + configured + ". Use the matching configuration and data directory; never run a data directory"
+                        + " that was copied from another member.");
+    }
+
+    private byte[] encode() {
+        return CheckedJson.encode(CheckedJson.object()
+                .put("format", FORMAT)
+                .put("cluster", clusterId)
+                .put("member", member.name())
+                .put("nonce", member.nonce())
+                .put("joins", joins));
+    }
+
+    static Identity decode(byte[] bytes) throws DamagedFileException {
+        Fields fields = new Fields(CheckedJson.decode(bytes), FORMAT);
+        try {
+            return new Identity(
+                    fields.text("cluster"),
+                    new MemberId(fields.text("member"), fields.text("nonce")),
+                    fields.bool("joins"));
+        } catch (IllegalArgumentException e) {
+            throw new DamagedFileException(e.getMessage(), e);
+        }
+    }
+}

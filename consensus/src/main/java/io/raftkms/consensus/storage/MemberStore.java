@@ -1,0 +1,58 @@
+package io.raftkms.consensus.storage;
+
+import io.raftkms.consensus.FailStop;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.storage.DataDirectory.DataLock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The member's own files, checked and open. Closed after Raft.
+ *
+ * @param run the number and id of this start, and the last entry that the previous start applied
+ * @param runRecord must be notified of every applied entry
+ * @param raftData the content of Raft's directory before Raft started
+ * @param current {@code raft/GROUP-UUID/current}
+ * @param known the entries that the member applied before this start. Until it has applied all of them again and
+ *     {@link Watermark#verifyCovers} returns true, it submits nothing and is not a ready leader
+ */
+public record MemberStore(
+        DataDirectory directory,
+        DataLock lock,
+        Identity identity,
+        RunRecord run,
+        Watermark watermark,
+        RunRecordWriter runRecord,
+        LogScan raftData,
+        Path current,
+        KnownLog known)
+        implements AutoCloseable {
+    /** Opens this member's records of the other members. The caller closes them before this store. */
+    public PeersStore openPeers(FailStop failStop) throws MemberFaultException {
+        return PeersStore.open(directory, run, failStop);
+    }
+
+    /**
+     * Makes votes durable, for {@code DurableVoteRpc} and the state machine.
+     *
+     * @param otherElectionWrites see {@link VoteDirectoryFsync}
+     */
+    public VoteDirectoryFsync voteDirectory(FailStop failStop, BooleanSupplier otherElectionWrites) {
+        return new VoteDirectoryFsync(current, identity.member(), failStop, otherElectionWrites);
+    }
+
+    /** The file with the newest membership that Ratis has applied or received with a snapshot. */
+    public GroupFile groupFile() {
+        return GroupFile.in(current);
+    }
+
+    /** Makes everything durable, then releases the directory. */
+    @Override
+    public void close() throws IOException {
+        try (lock;
+                watermark) {
+            runRecord.close();
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.raftkms.consensus.storage;
+
+import io.raftkms.consensus.rule.Guess;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.WatermarkFile.WatermarkSlot;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The last {@link Guess} of each key from which this member has signed, in {@code data/guesses}. It is durable before the
+ * signature leaves. So after a crash, it proves that nothing was signed from a later guess of the same run, if this disk
+ * was neither restored nor copied. The file exists only on members that guess, and can be lost: then nothing is proven.
+ *
+ * <p>It also has the last guess that was made. A backup from before a guess lacks its signature too, and this number tells
+ * such a backup from the record of a run that never signed the guess.
+ *
+ * <pre>
+ *   header: magic 8 "RKMSGUES", format 4, zeros 48, CRC-32C 4
+ *   for each key: SHA-256 of chain id and public key 32, run 8, number signed 8, number made 8, zeros 4, CRC-32C 4
+ * </pre>
+ */
+public final class SignedGuesses implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SignedGuesses.class);
+    private static final int SLOT = 64;
+    private static final int CRC_AT = SLOT - Integer.BYTES;
+    private static final int FORMAT = 1;
+    private static final byte[] MAGIC = "RKMSGUES".getBytes(StandardCharsets.US_ASCII);
+
+    private final Path path;
+    /** By the name of the key, in the order of the file. */
+    private final Map<ByteBuffer, Last> last = new LinkedHashMap<>();
+
+    /** What earlier runs have left. */
+    private final Map<ByteBuffer, Last> atStart;
+
+    private Optional<RandomAccessFile> file = Optional.empty();
+
+    /**
+     * @param number of the last guess that may be signed; 0 before the first signature of the run
+     * @param made the number of the last guess that was made; 0 in the files of older releases
+     */
+    record Last(long run, long number, long made) {
+        boolean isBefore(Guess guess) {
+            return run == guess.run() && number < guess.number();
+        }
+    }
+
+    /** Reads the file, if there is one. */
+    public SignedGuesses(DataDirectory directory) {
+        path = directory.guesses();
+        atStart = read(path);
+        last.putAll(atStart);
+    }
+
+    private static Map<ByteBuffer, Last> read(Path path) {
+        try {
+            return decode(Files.readAllBytes(path));
+        } catch (NoSuchFileException first) {
+            return Map.of();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn(
+                    "{} cannot be read, so raftkms state free has no proof for earlier guesses: {}",
+                    path,
+                    e.getMessage());
+            return Map.of();
+        }
+    }
+
+    /** @throws IllegalArgumentException if the bytes are not such a file */
+    static Map<ByteBuffer, Last> decode(byte[] bytes) {
+        if (bytes.length % SLOT != 0 || !Arrays.equals(Arrays.copyOf(bytes, SLOT), header())) {
+            throw new IllegalArgumentException("it is damaged, or of a newer version");
+        }
+        Map<ByteBuffer, Last> found = new LinkedHashMap<>();
+        for (int at = SLOT; at < bytes.length; at += SLOT) {
+            ByteBuffer slot = ByteBuffer.wrap(Arrays.copyOfRange(bytes, at, at + SLOT));
+            if (slot.getInt(CRC_AT) != WatermarkSlot.checksum(slot.array(), CRC_AT)) {
+                throw new IllegalArgumentException("an entry is damaged");
+            }
+            byte[] name = new byte[32];
+            slot.get(name);
+            found.put(ByteBuffer.wrap(name), new Last(slot.getLong(), slot.getLong(), slot.getLong()));
+        }
+        return found;
+    }
+
+    /** Records that a run makes a guess. Durable when this returns. */
+    public synchronized void making(KeyId key, Guess guess) throws IOException {
+        Last before = inRunOf(key, guess);
+        put(key, new Last(guess.run(), before.number, Math.max(before.made, guess.number())));
+    }
+
+    /** Records that a signature from this guess may leave. Durable when this returns. */
+    public synchronized void signing(KeyId key, Guess guess) throws IOException {
+        Last before = inRunOf(key, guess);
+        if (before.isBefore(guess)) {
+            put(key, new Last(guess.run(), guess.number(), before.made));
+        }
+    }
+
+    private Last inRunOf(KeyId key, Guess guess) {
+        Last known = last.get(name(key));
+        return known != null && known.run == guess.run() ? known : new Last(guess.run(), 0, 0);
+    }
+
+    /** Whether certainly nothing was signed from a guess of this member, if its disk was neither restored nor copied. */
+    public synchronized boolean provesUnsigned(KeyId key, Guess guess) {
+        Last known = last.get(name(key));
+        return known != null && known.isBefore(guess);
+    }
+
+    /**
+     * Whether nothing was signed from a guess of an earlier run, even if this disk is a backup from before the guess. Never
+     * waits for the disk.
+     */
+    public boolean provesUnused(KeyId key, Guess guess) {
+        Last known = atStart.get(name(key));
+        return known != null && known.isBefore(guess) && guess.number() <= known.made;
+    }
+
+    /** After a failed write nobody knows what the disk has, so the next one replaces the whole file. */
+    private void put(KeyId key, Last next) throws IOException {
+        ByteBuffer name = name(key);
+        int place = 1 + last.keySet().stream().toList().indexOf(name);
+        if (place > 0 && file.isPresent()) {
+            RandomAccessFile open = file.get();
+            file = Optional.empty();
+            try {
+                open.seek((long) place * SLOT);
+                open.write(slot(name, next));
+                // Without the time of the change, which would take as long again. Nobody interrupts the writing thread.
+                open.getChannel().force(false);
+            } catch (IOException e) {
+                open.close();
+                throw e;
+            }
+            file = Optional.of(open);
+        } else {
+            close();
+            Map<ByteBuffer, Last> changed = new LinkedHashMap<>(last);
+            changed.put(name, next);
+            ByteBuffer all = ByteBuffer.allocate(SLOT * (1 + changed.size())).put(header());
+            changed.forEach((one, value) -> all.put(slot(one, value)));
+            DurableFiles.replace(path, all.array());
+            file = Optional.of(new RandomAccessFile(path.toFile(), "rw"));
+        }
+        last.put(name, next);
+    }
+
+    private static ByteBuffer name(KeyId key) {
+        return ByteBuffer.wrap(WatermarkSlot.nameOf(key).toByteArray());
+    }
+
+    private static byte[] header() {
+        return checked(ByteBuffer.allocate(SLOT).put(MAGIC).putInt(FORMAT));
+    }
+
+    private static byte[] slot(ByteBuffer name, Last value) {
+        return checked(ByteBuffer.allocate(SLOT)
+                .put(name.array())
+                .putLong(value.run)
+                .putLong(value.number)
+                .putLong(value.made));
+    }
+
+    private static byte[] checked(ByteBuffer slot) {
+        return slot.putInt(CRC_AT, WatermarkSlot.checksum(slot.array(), CRC_AT)).array();
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        if (file.isPresent()) {
+            file.get().close();
+            file = Optional.empty();
+        }
+    }
+}

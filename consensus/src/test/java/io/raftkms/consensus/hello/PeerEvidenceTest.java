@@ -1,0 +1,204 @@
+package io.raftkms.consensus.hello;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.hello.HelloMessages.DurableState;
+import io.raftkms.consensus.hello.HelloMessages.HelloFacts;
+import io.raftkms.consensus.hello.HelloRule.HelloReason;
+import io.raftkms.consensus.hello.HelloRule.HelloVerdict;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.LogPosition;
+import io.raftkms.consensus.storage.PeersStore;
+import io.raftkms.consensus.storage.RunRecord;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a member records about other members, and what it must not record. */
+class PeerEvidenceTest {
+    private static final String CLUSTER = "c1";
+    private static final MemberId SELF = new MemberId("a", "000000000000000a");
+    private static final MemberId JOINER = new MemberId("d", "000000000000000d");
+    private static final String OWN_START = "a1".repeat(16);
+    private static final String START = "d1".repeat(16);
+    private static final String OTHER_START = "d2".repeat(16);
+    private static final MembershipRole.Found FOUND = new MembershipRole.Found(MembershipRole.VOTER, true);
+
+    @TempDir
+    Path home;
+
+    private PeersStore peers;
+    private Duration now = Duration.ofHours(1);
+    private PeerEvidence evidence;
+
+    @BeforeEach
+    void form() throws Exception {
+        DataDirectory directory = new DataDirectory(Files.createDirectories(home.resolve("data")));
+        RunRecord run = new RunRecord(SELF, 1, OWN_START, false, Optional.empty(), 0);
+        peers = PeersStore.open(directory, run, (fault, detail, cause) -> {
+            throw new AssertionError(fault + ": " + detail, cause);
+        });
+        peers.updateDurably(file -> file.formedWith(Map.of(SELF, OWN_START)));
+        evidence = new PeerEvidence(peers, () -> now.toNanos());
+    }
+
+    /**
+     * The leader that wrote the entry may be partitioned and its entry truncated. The joining member may then be added
+     * again.
+     */
+    @Test
+    void doesNotRecordAnUncommittedMembership() {
+        for (MembershipRole place : new MembershipRole[] {MembershipRole.VOTER, MembershipRole.LISTENER}) {
+            evidence.accepted(joiner(), new MembershipRole.Found(place, false), evidence.now());
+        }
+
+        assertThat(peers.current().hasListed(JOINER)).isFalse();
+        assertThat(HelloRule.judge(CLUSTER, peers.current(), MembershipRole.ABSENT, joiner()))
+                .isInstanceOf(HelloVerdict.Accept.class);
+    }
+
+    @Test
+    void recordsACommittedMembershipPermanently() {
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, false), evidence.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.VOTER, true), evidence.now());
+        evidence.accepted(joiner(), new MembershipRole.Found(MembershipRole.ABSENT, true), evidence.now());
+
+        assertThat(peers.current().hasListed(JOINER)).isTrue();
+        assertThat(HelloRule.judge(CLUSTER, peers.current(), MembershipRole.ABSENT, joiner()))
+                .isInstanceOfSatisfying(
+                        HelloVerdict.Refuse.class,
+                        refused -> assertThat(refused.reason()).isEqualTo(HelloReason.REPLACED));
+    }
+
+    @Test
+    void recordsAcknowledgementsOfAKnownStart() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 8));
+    }
+
+    @Test
+    void recordsVotesOfAKnownStart() {
+        evidence.voted(JOINER, 9);
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        assertThat(votedTerm()).isZero();
+        evidence.voted(JOINER, 7);
+        evidence.voted(JOINER, 6);
+
+        evidence.saveEvidence();
+
+        assertThat(votedTerm()).isEqualTo(7);
+        assertThat(forced()).isEmpty();
+        now = now.plusSeconds(2);
+        evidence.voted(JOINER, 8);
+        evidence.saveEvidence();
+        assertThat(votedTerm()).isEqualTo(7);
+    }
+
+    @Test
+    void collectsTheNewestAcknowledgementsFirst() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.setAcknowledgementSource(() -> evidence.acknowledged(JOINER, new LogPosition(3, 9)));
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 9));
+    }
+
+    /** The acknowledgement may come from a newer start, which is not known yet. */
+    @Test
+    void ignoresAnAcknowledgementLongAfterTheLastGreeting() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        now = now.plusSeconds(2);
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).isEmpty();
+    }
+
+    @Test
+    void anAnswerOfTheKnownStartCountsLikeAGreeting() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        now = now.plusSeconds(2);
+        evidence.answered(joiner(), evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 9));
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 9));
+    }
+
+    /**
+     * A newer start reports what was durable when it began. What it acknowledged since then must not be compared with
+     * that.
+     */
+    @Test
+    void ignoresAcknowledgementsWhileANewerStartIsBeingJudged() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.greeted(joiner(OTHER_START));
+        evidence.acknowledged(JOINER, new LogPosition(3, 8));
+        evidence.voted(JOINER, 8);
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).hasValue(new LogPosition(3, 7));
+        assertThat(votedTerm()).isZero();
+    }
+
+    @Test
+    void doesNotAttributeAcknowledgementsToALaterStart() {
+        evidence.accepted(joiner(), FOUND, evidence.now());
+        evidence.acknowledged(JOINER, new LogPosition(3, 7));
+        evidence.accepted(joiner(OTHER_START), FOUND, evidence.now());
+
+        evidence.saveEvidence();
+
+        assertThat(forced()).isEmpty();
+    }
+
+    /** Its port is blocked, or the other one has an old address for it. */
+    @Test
+    void noticesAMemberThatAnswersButDoesNotCall() {
+        evidence.answered(joiner(), evidence.now());
+        assertThat(evidence.membersUnableToCall())
+                .as("it may still be connecting")
+                .isEmpty();
+
+        now = now.plusSeconds(9);
+        assertThat(evidence.membersUnableToCall()).as("it may be gone").isEmpty();
+        evidence.answered(joiner(), evidence.now());
+        assertThat(evidence.membersUnableToCall()).containsExactly(JOINER);
+        evidence.reachedBy(JOINER);
+
+        assertThat(evidence.membersUnableToCall()).isEmpty();
+    }
+
+    private long votedTerm() {
+        return peers.current().known(JOINER).orElseThrow().voteTerm();
+    }
+
+    private Optional<LogPosition> forced() {
+        return peers.current().known(JOINER).orElseThrow().forced();
+    }
+
+    private static HelloFacts joiner() {
+        return joiner(START);
+    }
+
+    private static HelloFacts joiner(String start) {
+        return new HelloFacts(
+                CLUSTER, JOINER, START, 1, start, true, true, Map.of(), DurableState.NOTHING, DurableState.NOTHING);
+    }
+}

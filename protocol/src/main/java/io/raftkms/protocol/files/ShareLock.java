@@ -1,0 +1,77 @@
+package io.raftkms.protocol.files;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.files.FileFormatException.Problem;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import org.bouncycastle.crypto.InvalidCipherTextException;
+import org.bouncycastle.crypto.generators.SCrypt;
+import org.bouncycastle.crypto.modes.ChaCha20Poly1305;
+import org.bouncycastle.crypto.params.AEADParameters;
+import org.bouncycastle.crypto.params.KeyParameter;
+
+/** The key that a passphrase gives for one salt. A member keeps it, so that it can store a refreshed share. */
+public final class ShareLock {
+    private static final int SALT_BYTES = 16;
+    private static final int KEY_BYTES = 32;
+    private static final int TAG_BITS = 128;
+
+    private final ByteString salt;
+    private final KeyParameter key;
+
+    /** @param passphrase stays the caller's */
+    public ShareLock(Passphrase passphrase, ByteString salt) {
+        byte[] typed = passphrase.copy();
+        this.salt = salt;
+        this.key = new KeyParameter(SCrypt.generate(typed, salt.toByteArray(), 1 << 14, 8, 1, KEY_BYTES));
+        Arrays.fill(typed, (byte) 0);
+    }
+
+    /** For a new file. */
+    public static ShareLock random(Passphrase passphrase, SecureRandom random) {
+        byte[] salt = new byte[SALT_BYTES];
+        random.nextBytes(salt);
+        return new ShareLock(passphrase, ByteString.copyFrom(salt));
+    }
+
+    public ByteString salt() {
+        return salt;
+    }
+
+    ByteString encrypt(byte[] plain, SecureRandom random) {
+        byte[] nonce = new byte[ShareFile.NONCE_BYTES];
+        random.nextBytes(nonce);
+        try {
+            return ByteString.copyFrom(nonce).concat(ByteString.copyFrom(apply(true, nonce, plain)));
+        } catch (InvalidCipherTextException e) {
+            throw new IllegalStateException("only a decryption checks the tag", e);
+        }
+    }
+
+    byte[] decrypt(ByteString secret) throws FileFormatException {
+        if (secret.size() < ShareFile.NONCE_BYTES + TAG_BITS / Byte.SIZE) {
+            throw ShareFile.damaged();
+        }
+        try {
+            return apply(
+                    false,
+                    secret.substring(0, ShareFile.NONCE_BYTES).toByteArray(),
+                    secret.substring(ShareFile.NONCE_BYTES).toByteArray());
+        } catch (InvalidCipherTextException e) {
+            throw new FileFormatException(
+                    FileKind.KEY_SHARE,
+                    Problem.WRONG_PASSPHRASE,
+                    "",
+                    "a passphrase that does not open it, or a file that was changed",
+                    "the passphrase with which it was encrypted");
+        }
+    }
+
+    private byte[] apply(boolean encrypt, byte[] nonce, byte[] in) throws InvalidCipherTextException {
+        ChaCha20Poly1305 cipher = new ChaCha20Poly1305();
+        cipher.init(encrypt, new AEADParameters(key, TAG_BITS, nonce));
+        byte[] out = new byte[cipher.getOutputSize(in.length)];
+        cipher.doFinal(out, cipher.processBytes(in, 0, in.length, out, 0));
+        return out;
+    }
+}

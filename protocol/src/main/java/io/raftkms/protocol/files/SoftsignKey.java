@@ -1,0 +1,54 @@
+package io.raftkms.protocol.files;
+
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.FileFormatException.Problem;
+
+/**
+ * The key file of {@code [[providers.softsign]]}, in one of two forms. The plain form does not show the key's type,
+ * so it always holds an Ed25519 key.
+ */
+public final class SoftsignKey {
+    private SoftsignKey() {}
+
+    /**
+     * Reads the key.
+     *
+     * @return the secret, which the caller destroys
+     * @throws FileFormatException if the file is damaged; with {@link Problem#UNSUPPORTED_KEY} if it holds a key of
+     *     another type or form
+     */
+    public static SecretSeed parse(SoftsignFormat format, byte[] content) throws FileFormatException {
+        return switch (format) {
+            case BASE64 -> KeyFiles.seed(FileKind.SOFTSIGN_KEY, content);
+            case JSON -> PrivValidatorKeyFile.parse(json(content)).secret();
+        };
+    }
+
+    /** The form in which {@link #encode} writes keys of a type. */
+    public static SoftsignFormat formatOf(KeyType type) {
+        return type == KeyType.ED25519 ? SoftsignFormat.BASE64 : SoftsignFormat.JSON;
+    }
+
+    /** The content of a key file in the form {@link #formatOf} the key's type; the caller wipes it. */
+    public static byte[] encode(SecretSeed secret) {
+        return switch (formatOf(secret.type())) {
+            case BASE64 -> KeyFiles.base64(secret);
+            case JSON -> new PrivValidatorKeyFile(secret).encode();
+        };
+    }
+
+    /** Rejects a key in another form with an error that names the form, which a plain "not JSON" would not do. */
+    private static byte[] json(byte[] content) throws FileFormatException {
+        FileKind.PRIV_VALIDATOR_KEY.check(content);
+        KeyFiles.refuseShare(FileKind.PRIV_VALIDATOR_KEY, content);
+        KeyText text = KeyText.of(content);
+        if (text.seed().isPresent()) {
+            text.seed().get().destroy();
+            String otherwise =
+                    text.form() == KeyText.Form.SEED ? "; key_format = \"base64\" reads the file as it is" : "";
+            throw new FileFormatException(
+                    FileKind.PRIV_VALIDATOR_KEY, Problem.MALFORMED, "", text.found(), "a JSON object" + otherwise);
+        }
+        return content;
+    }
+}

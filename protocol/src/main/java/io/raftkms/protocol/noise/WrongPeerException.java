@@ -1,0 +1,17 @@
+package io.raftkms.protocol.noise;
+
+/** The peer has proved another identity than the pinned one. It has learned nothing about this end. */
+public final class WrongPeerException extends NoiseException {
+    private static final long serialVersionUID = 1;
+
+    private final transient PeerId proved;
+
+    WrongPeerException(PeerId proved) {
+        super("the peer is " + proved + ", not the pinned one");
+        this.proved = proved;
+    }
+
+    public PeerId proved() {
+        return proved;
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftkms.protocol.threshold;
+
+import cafe.cryptography.curve25519.Scalar;
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.Point.Comb;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** What all signers derive alike from the public key, their commitments and the message. */
+public final class FrostSession {
+    private final Map<Integer, FrostCommitment> commitments = new TreeMap<>();
+    private final Map<Integer, Scalar> bindingFactors = new TreeMap<>();
+    private final ByteString groupCommitment;
+    private final Scalar challenge;
+
+    /** @param signers one commitment of each */
+    public FrostSession(ConsensusPublicKey key, Collection<FrostCommitment> signers, ByteString message) {
+        Shares.requireIndices(signers.stream().map(FrostCommitment::index).toList());
+        signers.forEach(one -> commitments.put(one.index, one));
+        ByteString list = ByteString.EMPTY;
+        for (FrostCommitment one : commitments.values()) {
+            list = list.concat(ByteString.copyFrom(identifier(one.index))).concat(one.bytes);
+        }
+        byte[] publicKey = key.bytes().toByteArray();
+        byte[] text = message.toByteArray();
+        byte[] messageHash = Frost.sha512(Frost.label("msg"), text);
+        byte[] listHash = Frost.sha512(Frost.label("com"), list.toByteArray());
+        commitments
+                .keySet()
+                .forEach(index -> bindingFactors.put(
+                        index, Frost.hashToScalar("rho", publicKey, messageHash, listHash, identifier(index))));
+        Point sum = Point.sumOf(
+                commitments.values().stream().map(one -> one.binding).toList(), List.copyOf(bindingFactors.values()));
+        for (FrostCommitment one : commitments.values()) {
+            sum = sum.plus(one.hiding);
+        }
+        groupCommitment = sum.encode();
+        if (groupCommitment.equals(Frost.IDENTITY)) {
+            throw new IllegalArgumentException("the commitments cancel each other");
+        }
+        // Without a label, because this is Ed25519's own challenge.
+        challenge = Scalars.reduce(Frost.sha512(groupCommitment.toByteArray(), publicKey, text));
+    }
+
+    /**
+     * The signature share of the signer that drew these nonces. They are spent, whatever the outcome.
+     *
+     * @throws IllegalStateException if they were spent before
+     */
+    public ByteString sign(FrostNonces nonces, KeyShare share) {
+        Scalar[] pair = nonces.spend();
+        int index = share.index();
+        FrostCommitment listed = commitments.get(index);
+        if (listed == null || !listed.bytes.equals(nonces.commitment.bytes) || commitments.size() < share.threshold()) {
+            throw new IllegalArgumentException("the session lacks signers, or this signer's commitment");
+        }
+        Scalar nonce = pair[1].multiplyAndAdd(bindingFactors.get(index), pair[0]);
+        return ByteString.copyFrom(
+                share.secret().multiplyAndAdd(weightedChallenge(index), nonce).toByteArray());
+    }
+
+    /** An Ed25519 signature if every signature share was right. Verify it before it is used. */
+    public ByteString aggregate(Collection<ByteString> signatureShares) {
+        Scalar sum = Scalar.ZERO;
+        for (ByteString share : signatureShares) {
+            sum = Scalars.add(sum, Scalars.of(share.toByteArray()));
+        }
+        return groupCommitment.concat(ByteString.copyFrom(sum.toByteArray()));
+    }
+
+    /** Whether one signer's signature share is right. Shows who is at fault if a signature does not verify. */
+    public boolean verifies(int index, ByteString signatureShare, ByteString publicShare) {
+        FrostCommitment own = commitments.get(index);
+        try {
+            Point expected = own.hiding.plus(Point.sumOf(
+                    List.of(own.binding, new Comb(Point.decode(publicShare))),
+                    List.of(bindingFactors.get(index), weightedChallenge(index))));
+            return Point.baseTimes(Scalars.of(signatureShare.toByteArray()))
+                    .encode()
+                    .equals(expected.encode());
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private Scalar weightedChallenge(int index) {
+        return Scalars.weight(commitments.keySet(), index, 0).multiply(challenge);
+    }
+
+    private static byte[] identifier(int index) {
+        return Scalars.of(index).toByteArray();
+    }
+}

@@ -1,0 +1,414 @@
+package io.raftkms.signer.cli.audit;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.audit.AuditCommand.AuditConflictsCommand;
+import io.raftkms.signer.cli.audit.AuditCommand.AuditExportCommand;
+import io.raftkms.signer.cli.audit.AuditCommand.AuditVerifyCommand;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.AuditSettings;
+import io.raftkms.signer.service.audit.AuditAnchor;
+import io.raftkms.signer.service.audit.AuditHead;
+import io.raftkms.signer.service.audit.AuditLine;
+import io.raftkms.signer.service.audit.AuditReader;
+import io.raftkms.signer.service.audit.AuditVerification;
+import io.raftkms.signer.service.audit.AuditVerification.AuditFinding;
+import io.raftkms.signer.service.audit.AuditVerification.AuditVerdict;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms audit …}. */
+@Command(
+        name = "audit",
+        description = "Check and read a member's record of decisions, released signatures and refusals.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {AuditVerifyCommand.class, AuditExportCommand.class, AuditConflictsCommand.class})
+public final class AuditCommand extends CommandGroup {
+    /** Reads a chain: in a directory, which may be a copy, or that of a configuration. */
+    abstract static class AuditFilesCommand extends BaseCommand {
+        @Parameters(
+                paramLabel = "DIR",
+                arity = "0..1",
+                description = "Directory with the audit files, or a copy of it; default: data/audit of the configured"
+                        + " member.")
+        private Path directory;
+
+        @Option(
+                names = {"-c", "--config"},
+                paramLabel = "FILE",
+                description = "The member's configuration; the audit is also compared with its anchor.")
+        private Path config;
+
+        AuditFilesCommand(Environment environment) {
+            super(environment);
+        }
+
+        /** @param anchor the file with the head of the chain; empty if only a directory was named */
+        record Place(Path directory, Optional<Path> anchor) {}
+
+        /** Finds the directory and makes sure that it has at least one audit file. */
+        final Place place() {
+            Optional<AuditSettings> settings = directory != null && config == null
+                    ? Optional.empty()
+                    : Optional.of(ConfigurationOption.read(environment, config).audit());
+            Path files = directory == null ? settings.orElseThrow().directory() : environment.path(directory);
+            try {
+                if (!Files.isDirectory(files) || !AuditReader.hasFiles(files)) {
+                    throw new CommandException(MessageCode.AUDIT_MISSING, "there is no audit file in " + files);
+                }
+            } catch (IOException e) {
+                throw unreadable(files, e);
+            }
+            return new Place(files, settings.map(AuditSettings::anchor));
+        }
+
+        static CommandException unreadable(Path directory, IOException failure) {
+            return new CommandException(
+                    MessageCode.AUDIT_UNREADABLE, directory + " cannot be read: " + Text.reason(failure), failure);
+        }
+    }
+
+    /** {@code raftkms audit verify}. */
+    @Command(
+            name = "verify",
+            description = {
+                "Check the hash chain of an audit, and show the file and line of anything that was changed, removed or"
+                        + " added.",
+                "If a chain was cut off at its end, or rewritten up to its end, only a comparison with a head saved"
+                        + " elsewhere shows it (--anchor, --head, or the anchor of -c FILE)."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "nothing was found",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read",
+                ExitHelp.REFUSED + "something was changed, removed or added"
+            })
+    static final class AuditVerifyCommand extends AuditFilesCommand {
+        @Option(names = "--head", paramLabel = "SEQ:HASH", description = "A head that was saved; may be repeated.")
+        private List<String> given = List.of();
+
+        @Option(names = "--anchor", paramLabel = "FILE", description = "A saved anchor file.")
+        private Path anchor;
+
+        @Mixin
+        private ResultOption result;
+
+        AuditVerifyCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            Place place = place();
+            AuditVerdict verdict = verdict(place);
+            if (!verdict.intact() && !result.asJson()) {
+                throw new CommandException(verdict.findings().stream()
+                        .map(finding -> Failure.of(MessageCode.AUDIT_DAMAGED, verdict.directory() + "/" + finding))
+                        .toList());
+            }
+            result.print(verdict, out -> print(verdict, out));
+            return verdict.intact() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
+        }
+
+        private AuditVerdict verdict(Place place) {
+            try {
+                // Read the heads before the chain: the chain may be growing, and is never behind its head.
+                List<AuditHead> heads = heads(place);
+                return AuditVerification.of(place.directory(), heads);
+            } catch (IOException e) {
+                throw unreadable(place.directory(), e);
+            }
+        }
+
+        private List<AuditHead> heads(Place place) throws IOException {
+            List<AuditHead> heads = new ArrayList<>();
+            try {
+                for (String text : given) {
+                    heads.add(AuditHead.parse(text));
+                }
+                Optional<Path> kept = anchor == null
+                        ? place.anchor()
+                        : Optional.of(environment.directory().resolve(anchor));
+                if (kept.isPresent()) {
+                    AuditAnchor.read(kept.get()).ifPresent(heads::add);
+                }
+            } catch (IllegalArgumentException e) {
+                throw usage(e.getMessage());
+            }
+            return heads;
+        }
+
+        private static void print(AuditVerdict verdict, PrintWriter out) {
+            out.println(verdict.directory() + " is intact: " + verdict.lines() + " lines in "
+                    + Text.counted(verdict.files(), "file") + ", from number " + verdict.firstSeq());
+            out.println("head " + verdict.head() + ", log followed to index " + verdict.upto());
+            for (AuditFinding gap : verdict.gaps()) {
+                out.println("gap: " + gap);
+            }
+            verdict.notes().forEach(note -> out.println("note: " + note));
+        }
+    }
+
+    /** {@code raftkms audit export}. */
+    @Command(
+            name = "export",
+            description = "Print the part of an audit between two times. Check the audit first with audit verify.",
+            exitCodeList = {
+                ExitHelp.OK + "printed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read"
+            })
+    static final class AuditExportCommand extends AuditFilesCommand {
+        @Option(
+                names = "--from",
+                paramLabel = "TIME",
+                description = "Start time, such as 2026-11-22 or 2026-11-22T12:00:00Z; default: the beginning.")
+        private String from;
+
+        @Option(names = "--to", paramLabel = "TIME", description = "End time, not included; default: the end.")
+        private String to;
+
+        @Option(
+                names = "--kind",
+                paramLabel = "KIND",
+                description = "Only lines of this kind, such as applied or release.")
+        private String kind;
+
+        @Option(names = "--json", description = "Print the lines as they are in the chain, with their hashes.")
+        private boolean asJson;
+
+        AuditExportCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            Instant first = instant(from, Instant.MIN);
+            Instant end = instant(to, Instant.MAX);
+            Place place = place();
+            PrintWriter out = out();
+            try {
+                long unreadable = AuditReader.read(place.directory(), line -> {
+                    if (!line.time().isBefore(first)
+                            && line.time().isBefore(end)
+                            && (kind == null || kind.equals(line.kind()))) {
+                        out.println(asJson ? line.text() : line.summary());
+                    }
+                });
+                if (unreadable > 0) {
+                    err().println(unreadable + " lines cannot be read: see raftkms audit verify");
+                }
+            } catch (IOException e) {
+                throw unreadable(place.directory(), e);
+            }
+            out.flush();
+            return ExitCode.OK.code();
+        }
+
+        private Instant instant(String text, Instant otherwise) {
+            if (text == null) {
+                return otherwise;
+            }
+            try {
+                return text.contains("T")
+                        ? Instant.parse(text)
+                        : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
+            } catch (DateTimeException e) {
+                throw usage(text + " is not a time: write 2026-11-22 or 2026-11-22T12:00:00Z");
+            }
+        }
+    }
+
+    /** {@code raftkms audit conflicts}. */
+    @Command(
+            name = "conflicts",
+            description = {
+                "List requests that conflict with what was already reserved at the same height, round and step, with both"
+                        + " payloads.",
+                "raftkms refused them. They mean that a validator node is defective, or that several nodes share the key."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "listed, even if there are none",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "there is no audit, or it cannot be read"
+            })
+    static final class AuditConflictsCommand extends AuditFilesCommand {
+        @Mixin
+        private ResultOption result;
+
+        AuditConflictsCommand(Environment environment) {
+            super(environment);
+        }
+
+        /** What {@code --json} prints. */
+        record Result(String directory, List<Found> conflicts, long unreadable) {}
+
+        /**
+         * One conflicting request.
+         *
+         * @param validator the link that asked; null if only the log knows of the request
+         * @param index of the log entry with the request; null if the leader answered from its state
+         * @param reserved the reserved payload; null if it was no longer kept
+         * @param askedBy the links and copies of relays that this member refused at that position; empty if the node asked another member
+         */
+        record Found(
+                long seq,
+                String time,
+                String chain,
+                String key,
+                String validator,
+                Long index,
+                long height,
+                long round,
+                String step,
+                Payload asked,
+                Payload reserved,
+                List<String> askedBy) {}
+
+        /**
+         * @param block upper-case hash, or nil
+         * @param time the signed time; null in lines of versions that did not record it
+         * @param polRound proof-of-lock round of a proposal; null for votes
+         * @param signBytes lower-case hex
+         */
+        record Payload(String block, String time, Long polRound, String signBytes) {
+            static Payload of(JsonNode node) {
+                return node.isObject()
+                        ? new Payload(
+                                node.path("block").asText(),
+                                node.path("time").asText(null),
+                                node.has("pol_round") ? node.path("pol_round").asLong() : null,
+                                node.path("sign_bytes").asText())
+                        : null;
+            }
+
+            String what() {
+                return "block " + block
+                        + (polRound == null ? "" : ", POL round " + polRound)
+                        + (time == null ? "" : ", time " + time);
+            }
+        }
+
+        @Override
+        public Integer call() {
+            Place place = place();
+            List<AuditLine> conflicts = new ArrayList<>();
+            Map<List<String>, Set<String>> askers = new HashMap<>();
+            try {
+                long unreadable = AuditReader.read(place.directory(), line -> {
+                    if (line.kind().equals("conflict")) {
+                        conflicts.add(line);
+                    } else if (line.kind().equals("answer")
+                            && ReasonCode.ofWord(line.fields().path("code").asText()) == ReasonCode.CONFLICT) {
+                        askers.computeIfAbsent(position(line), first -> new TreeSet<>())
+                                .add(asker(line.fields()));
+                    }
+                });
+                List<Found> found = conflicts.stream()
+                        .map(line -> of(line, askers.getOrDefault(position(line), Set.of())))
+                        .toList();
+                result.print(
+                        new Result(place.directory().toString(), found, unreadable),
+                        out -> print(found, unreadable, out));
+            } catch (IOException e) {
+                throw unreadable(place.directory(), e);
+            }
+            return ExitCode.OK.code();
+        }
+
+        private static List<String> position(AuditLine line) {
+            return Stream.of("chain", "height", "round", "step")
+                    .map(name -> line.fields().path(name).asText())
+                    .toList();
+        }
+
+        /** As {@code relay:node at 10.0.0.5 (val-1:26679), node tcp://127.0.0.1:26658}. A relay chooses some of the texts. */
+        private static String asker(JsonNode fields) {
+            String link = fields.path("validator").asText();
+            if (!fields.has("relay_address")) {
+                return link;
+            }
+            String instance = fields.has("relay_instance")
+                    ? " (" + fields.path("relay_instance").asText() + ")"
+                    : "";
+            return (link + " at " + fields.path("relay_address").asText() + instance + ", node "
+                            + fields.path("relay_node").asText())
+                    .replaceAll("\\p{C}", "?");
+        }
+
+        private static Found of(AuditLine line, Set<String> askedBy) {
+            JsonNode fields = line.fields();
+            return new Found(
+                    line.head().seq(),
+                    line.time().toString(),
+                    fields.path("chain").asText(),
+                    fields.path("key").asText(),
+                    fields.path("validator").asText(null),
+                    fields.has("index") ? fields.path("index").asLong() : null,
+                    fields.path("height").asLong(),
+                    fields.path("round").asLong(),
+                    fields.path("step").asText(),
+                    Payload.of(fields.path("asked")),
+                    Payload.of(fields.path("reserved")),
+                    List.copyOf(askedBy));
+        }
+
+        private static void print(List<Found> conflicts, long unreadable, PrintWriter out) {
+            if (conflicts.isEmpty()) {
+                out.println("no conflicting request");
+            }
+            for (Found one : conflicts) {
+                out.println(one.time() + " line " + one.seq() + ": chain " + one.chain() + ", "
+                        + (one.validator() == null ? "log entry " + one.index() : "validator " + one.validator())
+                        + ", h/r/s " + one.height() + "/" + one.round() + "/" + one.step());
+                out.println("  key      " + one.key());
+                one.askedBy().forEach(asker -> out.println("  asked by " + asker));
+                print("asked   ", one.asked(), out);
+                print("reserved", one.reserved(), out);
+            }
+            if (unreadable > 0) {
+                out.println(unreadable + " lines cannot be read: see raftkms audit verify");
+            }
+        }
+
+        private static void print(String what, Payload payload, PrintWriter out) {
+            if (payload == null) {
+                out.println("  " + what + " no longer stored");
+                return;
+            }
+            out.println("  " + what + " " + payload.what());
+            out.println("           bytes " + payload.signBytes());
+        }
+    }
+}

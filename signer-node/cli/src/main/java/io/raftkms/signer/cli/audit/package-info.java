@@ -1,0 +1,2 @@
+/** {@code raftkms audit}. */
+package io.raftkms.signer.cli.audit;

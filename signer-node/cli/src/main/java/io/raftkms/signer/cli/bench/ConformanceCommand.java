@@ -1,0 +1,251 @@
+package io.raftkms.signer.cli.bench;
+
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.bench.NodeCommand.NodeOption;
+import io.raftkms.signer.cli.bench.NodeCommand.ObservationOutput;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.simulator.ConformanceList;
+import io.raftkms.signer.simulator.ConformanceList.Limits;
+import io.raftkms.signer.simulator.ConformanceList.Result;
+import io.raftkms.signer.simulator.ConformanceVerdict;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
+import io.raftkms.signer.simulator.SimulatedValidator;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms conformance}. */
+@Command(
+        name = "conformance",
+        description = {
+            "Test any remote signer: act as its validator node and check, one by one, that it does what a signer must"
+                    + " do.",
+            "It makes the signer sign at arbitrary heights and sends conflicting requests: use a throw-away key, never"
+                    + " one that a validator has or will have.",
+            "Checks that go beyond what every signer must do are marked as promises of raftkms; other signers may"
+                    + " differ there."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "every required check passed (with --raftkms, every promise too); checks may be skipped",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.ENVIRONMENT + "the listen address cannot be used",
+            ExitHelp.REFUSED + "nobody confirmed that the key is a throw-away key",
+            ExitHelp.FOUND + "checks failed",
+            ExitHelp.NO_LEADER + "no signer came"
+        })
+public final class ConformanceCommand extends NodeCommand {
+    private static final int MOST_NODES = 3;
+    private static final long MOST_PARKED = 600;
+    /** A signer that does not answer gets half a minute per request, not the two and a half minutes of a real node. */
+    private static final int TRIES = 10;
+
+    @Option(
+            names = "--listen",
+            required = true,
+            paramLabel = "ADDRESS",
+            description = "Address that the signer connects to: tcp://HOST:PORT or unix://PATH. Give two or three for"
+                    + " the checks with several validator nodes of one key; the signer must connect to all of them.")
+    private List<String> listen;
+
+    @Option(
+            names = "--chain-id",
+            required = true,
+            paramLabel = "ID",
+            description = "A chain that the signer signs for.")
+    private String chainId;
+
+    @Option(
+            names = "--first-height",
+            paramLabel = "H",
+            description = "First height; 1 unless given. It must be above everything the signer has signed.")
+    private long firstHeight = 1;
+
+    @Mixin
+    private NodeOption node;
+
+    @Option(names = "--extensions", description = "The chain has vote extensions: require their signatures.")
+    private boolean extensions;
+
+    @Option(
+            names = "--parked",
+            paramLabel = "SECONDS",
+            description = "Seconds that a link must stay open without traffic; 60 unless given.")
+    private long parkedSeconds = Limits.standard().parked().toSeconds();
+
+    @Option(names = "--raftkms", description = "Require the promises of raftkms, too.")
+    private boolean raftkms;
+
+    @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature here.")
+    private Path observe;
+
+    @Mixin
+    private ThrowAwayKeyOption throwAway;
+
+    @Mixin
+    private ResultOption result;
+
+    ConformanceCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        require(listen.size() <= MOST_NODES, "--listen is given up to " + MOST_NODES + " times");
+        require(listen.stream().distinct().count() == listen.size(), "every --listen is another address");
+        require(firstHeight >= 1, "--first-height is 1 or more");
+        require(parkedSeconds >= 1 && parkedSeconds <= MOST_PARKED, "--parked is 1 to " + MOST_PARKED);
+        if (extensions) {
+            node.requireExtensions();
+        }
+        throwAway.requireGivenOrTerminal();
+        List<SimulatedValidator> nodes = new ArrayList<>();
+        try (ObservationOutput observer = new ObservationOutput(environment.path(observe))) {
+            for (String address : listen) {
+                NodeSettings settings = NodeSettings.defaults(
+                                "node" + (nodes.size() + 1), listenAddress("--listen", address), chainId)
+                        .withDialect(node.dialect())
+                        .withExtensions(extensions)
+                        .withTimings(NodeTimings.defaults().withAttempts(TRIES));
+                nodes.add(new SimulatedValidator(settings, observer, environment.random(), environment.clock()));
+            }
+            awaitSigners(nodes, listen);
+            ConformanceReport report = examine(nodes);
+            result.print(report, report::print);
+            return report.good() ? ExitCode.OK.code() : ExitCode.FOUND.code();
+        } finally {
+            for (SimulatedValidator one : nodes) {
+                one.close();
+            }
+        }
+    }
+
+    private ConformanceReport examine(List<SimulatedValidator> nodes) throws InterruptedException {
+        byte[] publicKey = nodes.get(0).publicKey().bytes().toByteArray();
+        throwAway.confirm(
+                "More than a hundred heights from " + firstHeight + " on are requested on chain " + chainId
+                        + ", including conflicting requests.",
+                publicKey);
+        Limits standard = Limits.standard();
+        Limits limits = new Limits(standard.recovery(), Duration.ofSeconds(parkedSeconds), standard.restarts());
+        ConformanceList list = new ConformanceList(nodes, limits, firstHeight);
+        int checks = ConformanceList.names().size();
+        AtomicInteger done = new AtomicInteger();
+        List<Result> results = list.run(
+                one -> say(done.incrementAndGet() + " of " + checks + ": " + word(one.verdict()) + ": " + one.name()));
+        long failed = count(results, ConformanceVerdict.FAILED);
+        long differs = count(results, ConformanceVerdict.DIFFERS);
+        return new ConformanceReport(
+                "raftkms-conformance/1",
+                chainId,
+                node.dialect().toString(),
+                nodes.get(0).wantsExtensions(),
+                listen,
+                HexFormat.of().formatHex(publicKey),
+                firstHeight,
+                list.heights(),
+                raftkms,
+                failed == 0 && !(raftkms && differs > 0),
+                count(results, ConformanceVerdict.PASSED),
+                failed,
+                differs,
+                count(results, ConformanceVerdict.SKIPPED),
+                results.stream()
+                        .map(one -> new ConformanceReport.Line(
+                                one.name(),
+                                one.demand().toString(),
+                                word(one.verdict()),
+                                one.detail(),
+                                one.took().toMillis()))
+                        .toList());
+    }
+
+    private static long count(List<Result> results, ConformanceVerdict verdict) {
+        return results.stream().filter(result -> result.verdict() == verdict).count();
+    }
+
+    private static String word(ConformanceVerdict verdict) {
+        return verdict.name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * The result of the conformance list. The JSON form is stable: fields may be added, but never changed or removed.
+     *
+     * @param schema always {@code raftkms-conformance/1}
+     * @param node version of the simulated validator nodes, as {@code v0.38}
+     * @param extensions whether the nodes asked for vote extensions
+     * @param listen where the nodes listened
+     * @param publicKey of the signer, lower-case hex
+     * @param firstHeight the first height that the checks used up
+     * @param heights how many heights they used up
+     * @param raftkms whether the verdict also depends on what only raftkms promises, beyond what every signer must do
+     * @param good the verdict: no check failed and, with {@code raftkms}, none differs
+     */
+    public record ConformanceReport(
+            String schema,
+            String chainId,
+            String node,
+            boolean extensions,
+            List<String> listen,
+            String publicKey,
+            long firstHeight,
+            long heights,
+            boolean raftkms,
+            boolean good,
+            long passed,
+            long failed,
+            long differs,
+            long skipped,
+            List<Line> checks) {
+
+        /**
+         * One check.
+         *
+         * @param demandedOf {@code every signer} or {@code raftkms}
+         * @param verdict passed, failed, differs (only a promise of raftkms does not hold), or skipped
+         * @param detail what was wrong or missing, empty if passed
+         */
+        public record Line(String name, String demandedOf, String verdict, String detail, long milliseconds) {}
+
+        void print(PrintWriter out) {
+            int width =
+                    checks.stream().mapToInt(line -> line.name().length()).max().orElse(1);
+            Table table =
+                    new Table("%-" + width + "s  %-12s  %-7s  %8s  %s", "CHECK", "DEMANDED OF", "VERDICT", "MS", "");
+            for (Line one : checks) {
+                Long took = one.verdict().equals("skipped") ? null : one.milliseconds();
+                table.row(one.name(), one.demandedOf(), one.verdict(), took, one.detail());
+            }
+            table.print(out);
+            out.println();
+            out.println(passed + " passed, " + failed + " failed, " + differs + " differ from what raftkms promises, "
+                    + skipped + " skipped; heights " + firstHeight + " to " + (firstHeight + heights - 1)
+                    + " are spent");
+            out.println(sentence());
+        }
+
+        private String sentence() {
+            if (failed > 0) {
+                return "NOT GOOD: " + failed + " required checks failed.";
+            }
+            if (!good) {
+                return "NOT GOOD as raftkms: " + differs + " of its promises are not kept.";
+            }
+            return differs > 0
+                    ? "GOOD as a signer: every required check passed; it differs only where raftkms promises more."
+                    : "GOOD: every check that ran passed.";
+        }
+    }
+}

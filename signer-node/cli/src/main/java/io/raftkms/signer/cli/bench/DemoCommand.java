@@ -1,0 +1,175 @@
+package io.raftkms.signer.cli.bench;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.bench.BenchCommand.Progress;
+import io.raftkms.signer.cli.cluster.ClusterCommand;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandTree;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.demo.DemoReport;
+import io.raftkms.signer.cli.demo.DemoRun;
+import io.raftkms.signer.config.SocketPath;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms demo}. */
+@Command(
+        name = "demo",
+        description = {
+            "Run three members on this machine that sign for a simulated validator node, and kill the leader with"
+                    + " SIGKILL halfway.",
+            "Shows what was signed, the latency, the gap at the failover, and that nothing was signed twice. Uses"
+                    + " throw-away keys and free ports."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "everything was signed exactly once, across the failover",
+            ExitHelp.WRONG_USAGE,
+            "10, 11:the directory for the homes cannot be used",
+            ExitHelp.REFUSED + "a vote was lost, or something was signed twice",
+            ExitHelp.NO_LEADER + "no member led in time"
+        })
+public final class DemoCommand extends BaseCommand {
+    private static final long MIN_HEIGHTS = 10;
+    private static final long MAX_HEIGHTS = 1_000_000;
+
+    @Option(names = "--heights", paramLabel = "N", description = "Heights of three signatures each; 60 unless given.")
+    private long heights = 60;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "DIR",
+            description = "Keep homes, logs and observations here; the directory must be absent or empty.")
+    private Path keep;
+
+    @Option(
+            names = "--threshold",
+            paramLabel = "T",
+            description = "Give each member a share instead of the key; T is 2, since one of the three is killed.")
+    private Integer threshold;
+
+    @Mixin
+    private ResultOption result;
+
+    DemoCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        require(
+                heights >= MIN_HEIGHTS && heights <= MAX_HEIGHTS,
+                "--heights is " + MIN_HEIGHTS + " to " + MAX_HEIGHTS + ", not " + heights);
+        require(threshold == null || threshold == 2, "--threshold is 2: the demo kills one of three members");
+        PrintWriter err = err();
+        LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
+        Path base = homes.directory(keep);
+        try {
+            DemoRun run =
+                    new DemoRun(base, heights, homes::initCluster, environment.random(), environment.clock(), err);
+            DemoReport report = run.run(new Progress(1, heights, Optional::empty, err));
+            result.print(report, out -> print(report, base, out));
+            if (keep == null && report.held()) {
+                homes.delete(base);
+            }
+            return report.held() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
+        } catch (IOException | RuntimeException failed) {
+            err.println("homes, logs and observations are kept: " + base);
+            throw failed;
+        }
+    }
+
+    private void print(DemoReport report, Path base, PrintWriter out) {
+        out.println();
+        report.print(out);
+        out.println();
+        out.println(report.held() ? "PASSED: everything was signed exactly once." : "FAILED: see above.");
+        if (keep != null || !report.held()) {
+            out.println("Homes, logs and observations: " + base);
+        }
+        out.println();
+        out.println("For your own validator node:");
+        out.println("  raftkms cluster init --chain-id ID --member a=HOST --member b=HOST --member c=HOST \\");
+        out.println("      --validator tcp://HOST:26658 --key priv_validator_key.json --out DIR");
+        out.println("  raftkms start -c DIR/a/raftkms.toml                 (each member on its own host)");
+        out.println("  raftkms state import -c DIR/a/raftkms.toml --chain-id ID priv_validator_state.json");
+        out.println("docs/getting-started.md goes through every step.");
+    }
+
+    /** The directory for a cluster that a command runs on this machine itself. */
+    static final class LocalHomes {
+        private final Environment environment;
+        private final Optional<Integer> threshold;
+
+        /** @param threshold present if the members get shares instead of the key */
+        LocalHomes(Environment environment, Optional<Integer> threshold) {
+            this.environment = environment;
+            this.threshold = threshold;
+        }
+
+        /**
+         * Returns an empty directory.
+         *
+         * @param keep the directory that the operator chose; null for a temporary one
+         */
+        Path directory(Path keep) {
+            try {
+                Path base = keep == null
+                        ? Files.createTempDirectory("raftkms-demo")
+                        : Files.createDirectories(environment.path(keep));
+                try (Stream<Path> entries = Files.list(base)) {
+                    if (entries.findAny().isPresent()) {
+                        throw new CommandException(MessageCode.FILE_EXISTS, base + " is not empty");
+                    }
+                }
+                Path socket = base.resolve("cluster/a/data/admin.sock");
+                if (!SocketPath.fits(socket)) {
+                    throw new CommandException(
+                            MessageCode.SOCKET_PATH_TOO_LONG,
+                            SocketPath.tooLong(socket),
+                            "give --keep a directory with a shorter path");
+                }
+                return base;
+            } catch (IOException e) {
+                throw new CommandException(
+                        MessageCode.FILE_NOT_WRITTEN, "no directory for the demo's homes: " + Text.reason(e), e);
+            }
+        }
+
+        /** Makes the cluster with the same command that an operator would use. */
+        void initCluster(List<String> arguments) {
+            StringWriter said = new StringWriter();
+            int code = new CommandTree(List.of(ClusterCommand.class))
+                    .commandLine(environment)
+                    .setOut(new PrintWriter(said))
+                    .setErr(new PrintWriter(said))
+                    .execute(Stream.concat(arguments.stream(), threshold.map(t -> "--threshold=" + t).stream())
+                            .toArray(String[]::new));
+            if (code != ExitCode.OK.code()) {
+                throw new IllegalStateException("cluster init ended with " + code + ": " + said);
+            }
+        }
+
+        void delete(Path base) throws IOException {
+            try (Stream<Path> files = Files.walk(base)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.raftkms.signer.cli.bench;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.privval.Dialect;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.SocketPath;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import io.raftkms.signer.simulator.Observation;
+import io.raftkms.signer.simulator.ObservationFile;
+import io.raftkms.signer.simulator.Observer;
+import io.raftkms.signer.simulator.SimulatedValidator;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** A command that acts as a validator node: it listens, and the signer connects to it. */
+public abstract class NodeCommand extends BaseCommand {
+    public NodeCommand(Environment environment) {
+        super(environment);
+    }
+
+    /** Where a node listens, from an option with {@code tcp://HOST:PORT} or {@code unix://PATH}. */
+    public final SocketAddress listenAddress(String option, String given) {
+        ValidatorAddress address = ValidatorAddress.parse(given, environment.directory())
+                .filter(parsed -> !parsed.isNoise())
+                .orElseThrow(() -> usage(option + " is tcp://HOST:PORT or unix://PATH, not " + given));
+        if (address instanceof ValidatorAddress.Tcp tcp) {
+            InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());
+            if (resolved.isUnresolved()) {
+                throw new CommandException(
+                        MessageCode.ADDRESS_UNUSABLE, "cannot listen on " + given + ": the name is not known here");
+            }
+            return resolved;
+        }
+        return UnixDomainSocketAddress.of(((ValidatorAddress.Unix) address).path());
+    }
+
+    /**
+     * Listens with all nodes, then waits, for as long as a real node would try, until a signer has given its public key
+     * to each.
+     *
+     * @param addresses of the nodes, as the operator wrote them
+     */
+    public final void awaitSigners(List<SimulatedValidator> nodes, List<String> addresses) throws InterruptedException {
+        for (int i = 0; i < nodes.size(); i++) {
+            listen(nodes.get(i), addresses.get(i));
+        }
+        for (int i = 0; i < nodes.size(); i++) {
+            nodes.get(i).refreshPublicKey();
+            if (nodes.get(i).publicKey() == null) {
+                throw new CommandException(
+                        MessageCode.NO_LEADER,
+                        "no signer reported its key on " + addresses.get(i),
+                        "start the signer; it must be configured with this validator address");
+            }
+        }
+    }
+
+    private void listen(SimulatedValidator node, String address) {
+        try {
+            node.listen(Duration.ZERO);
+        } catch (IOException e) {
+            String why = "cannot listen on " + address + ": " + Text.reason(e);
+            throw why.contains("in use")
+                    ? new CommandException(MessageCode.PORT_IN_USE, why, e)
+                    : new CommandException(
+                            MessageCode.ADDRESS_UNUSABLE,
+                            why,
+                            "listen on an address of this machine, or on a socket path of at most "
+                                    + SocketPath.MAX_BYTES + " bytes in a directory that is there");
+        }
+        say("waiting for a signer on " + address);
+    }
+
+    /** {@code --node}. */
+    static final class NodeOption {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec command;
+
+        @Option(
+                names = "--node",
+                paramLabel = "VERSION",
+                description = "Behave like nodes of this release line: v0.34, v0.38, v0.40 or v1; v0.38 unless given.")
+        private String node = Dialect.V0_38.toString();
+
+        /** Fails if these nodes know no vote extensions. */
+        void requireExtensions() {
+            if (!dialect().readsExtensionSignatures()) {
+                throw new ParameterException(
+                        command.commandLine(), "nodes of " + node + " know no vote extensions: leave --extensions out");
+            }
+        }
+
+        /** How these nodes read replies. */
+        Dialect dialect() {
+            List<String> known =
+                    Stream.of(Dialect.values()).map(Dialect::toString).toList();
+            if (!known.contains(node)) {
+                throw new ParameterException(
+                        command.commandLine(), "--node is one of " + String.join(", ", known) + ", not " + node);
+            }
+            return Dialect.values()[known.indexOf(node)];
+        }
+    }
+
+    /** The file of {@code --observe}. A write that fails ends the command with {@code FILE_NOT_WRITTEN}. */
+    static final class ObservationOutput implements Observer, AutoCloseable {
+        private final Path path;
+        private final ObservationFile file;
+
+        /** @param path null if the option was not given */
+        ObservationOutput(Path path) {
+            this.path = path;
+            try {
+                this.file = path == null ? null : new ObservationFile(path);
+            } catch (IOException e) {
+                throw notWritten(e);
+            }
+        }
+
+        @Override
+        public void observe(Observation observation) {
+            try {
+                if (file != null) {
+                    file.observe(observation);
+                }
+            } catch (UncheckedIOException e) {
+                throw notWritten(e.getCause());
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (file != null) {
+                file.close();
+            }
+        }
+
+        private CommandException notWritten(IOException failure) {
+            return new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN,
+                    "--observe: cannot write to " + path + ": " + Text.reason(failure),
+                    failure);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code raftkms cluster certificate}, and how commands open the certificate authority. */
+package io.raftkms.signer.cli.certificate;

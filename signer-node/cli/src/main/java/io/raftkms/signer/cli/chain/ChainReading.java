@@ -1,0 +1,160 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * What a command reads from a chain before it sets a mark. A chain without an RPC address, or one that cannot be read,
+ * refuses nothing and proves nothing; the operator gets a note about the latter.
+ */
+public final class ChainReading {
+    private static final Duration CALL = Duration.ofSeconds(3);
+    private static final int TRIES = 3;
+
+    private final Optional<ChainRpc> chain;
+    private final Clock clock;
+    private final Consumer<String> say;
+
+    /** @param say prints a line for the operator */
+    public ChainReading(String chainId, List<URI> addresses, Clock clock, Consumer<String> say) {
+        try {
+            this.chain = addresses.isEmpty() ? Optional.empty() : Optional.of(new ChainRpc(chainId, addresses, CALL));
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(MessageCode.USAGE, "--rpc: " + e.getMessage(), e);
+        }
+        this.clock = clock;
+        this.say = say;
+    }
+
+    /** From the addresses that the operator gave, and from the chain's {@code rpc}. */
+    public static ChainReading of(
+            Configuration configuration, String chainId, List<URI> given, Clock clock, Consumer<String> say) {
+        Stream<URI> configured = configuration.chain(chainId).stream()
+                .flatMap(chain -> chain.commits().stream())
+                .flatMap(commits -> commits.addresses().stream());
+        return new ChainReading(
+                chainId, Stream.concat(given.stream(), configured).toList(), clock, say);
+    }
+
+    public ChainReading withoutAddresses() {
+        return new ChainReading("", List.of(), clock, say);
+    }
+
+    /** Empty also if the chain cannot be read. */
+    public <T> Optional<T> read(ChainQuery<T> read) {
+        try {
+            return tryRepeatedly(read);
+        } catch (IOException e) {
+            say.accept("note: the mark is not checked against chain "
+                    + chain.orElseThrow().chainId() + ": " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** An address may stand for several nodes, of which one fails or lags. */
+    private <T> Optional<T> tryRepeatedly(ChainQuery<T> read) throws IOException {
+        for (int tried = 1; chain.isPresent(); tried++) {
+            try {
+                return read.from(chain.get());
+            } catch (IOException e) {
+                if (tried == TRIES) {
+                    throw e;
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(MessageCode.WATCH_NOT_DONE, "it was interrupted", e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Refuses a mark below a vote that a node has of the key for the height that is being decided. No commit has such a
+     * vote yet.
+     *
+     * @param address of the key, upper-case hex
+     * @param required whether votes that cannot be read refuse the command too
+     * @param next what to do once no other signer runs, given the last vote
+     */
+    public void requireNoVoteAbove(
+            HeightRoundStep mark, String address, boolean required, Function<HeightRoundStep, String> next) {
+        ChainQuery<HeightRoundStep> lastVote = rpc -> {
+            long newest = rpc.status().height();
+            return newest == 0
+                    ? Optional.empty()
+                    : HaltedChain.votesAbove(rpc, newest).votesOf(address).stream()
+                            .max(Comparator.naturalOrder());
+        };
+        Optional<HeightRoundStep> last;
+        try {
+            last = required ? tryRepeatedly(lastVote) : read(lastVote);
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.WATCH_NOT_DONE,
+                    "the votes for the halted height cannot be read: " + e.getMessage() + "; nothing was changed",
+                    "Give the address of another node with --rpc. If you have none, and know what the key has signed,"
+                            + " add --ignore-rpc.");
+        }
+        last.filter(vote -> vote.compareTo(mark) > 0).ifPresent(vote -> {
+            throw new CommandException(
+                    MessageCode.MARK_BELOW_SIGNATURE,
+                    "a node of chain " + chain.orElseThrow().chainId() + " has a vote of " + address + " at " + vote
+                            + ", but the key would sign above " + mark.asMark() + "; nothing was changed",
+                    "stop every other signer of the key; then " + next.apply(vote));
+        });
+    }
+
+    /**
+     * Warns before a mark closes the height at which the chain is halted, or one at which it would halt without this key.
+     * Asks if there is a terminal.
+     *
+     * @param address of the key, if it is known
+     * @param instead what to do if the chain waits for this validator
+     */
+    public void warnIfHaltedBelow(HeightRoundStep mark, Optional<String> address, String instead) {
+        read(rpc -> {
+                    if (rpc.current().height() + 1 >= mark.nextHeight()) {
+                        return Optional.<String>empty();
+                    }
+                    Optional<HaltedChain> halted = HaltedChain.find(rpc, clock);
+                    return halted.isPresent()
+                            ? Optional.of(halted.get().warning(address) + ". " + instead)
+                            : wouldHalt(rpc, mark, address);
+                })
+                .ifPresent(warning -> {
+                    say.accept("warning: " + warning);
+                    if (System.console() != null) {
+                        new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, null)
+                                .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
+                    }
+                });
+    }
+
+    private static Optional<String> wouldHalt(ChainRpc rpc, HeightRoundStep mark, Optional<String> address)
+            throws IOException, InterruptedException {
+        if (address.isEmpty() || !rpc.validators().needs(List.of(address.get()))) {
+            return Optional.empty();
+        }
+        return Optional.of("this validator has a third of the voting power or more, so chain " + rpc.chainId()
+                + " cannot reach " + mark.asMark() + " without its votes. With this mark the chain halts.");
+    }
+
+    /** The chain, if it is halted at or below this height. Takes a block time or a few seconds only if it may be. */
+    public Optional<HaltedChain> haltedUpTo(long height) {
+        return read(rpc -> rpc.current().height() < height ? HaltedChain.find(rpc, clock) : Optional.empty());
+    }
+}

@@ -1,0 +1,103 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.ConsensusState;
+import io.raftkms.signer.service.rpc.HaltRule;
+import io.raftkms.signer.service.rpc.NodeStatus;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A chain that makes no blocks, as a command finds it before it sets a mark. A mark at or above {@link #waitsAt} keeps
+ * such a chain halted for good if it needs this validator.
+ *
+ * @param waitsAt the height that the chain is trying to decide
+ * @param votes the votes that a node has for that height
+ */
+public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators, ConsensusState votes) {
+    private static final int BLOCKS_FOR_INTERVAL = 10;
+    private static final Duration BETWEEN_READS = Duration.ofMillis(250);
+    private static final Duration SHORTEST_WATCH = Duration.ofSeconds(2);
+    private static final Duration LONGEST_WATCH = Duration.ofSeconds(30);
+
+    /**
+     * Waits for the next block, and applies the {@link HaltRule}. The chain is halted if the newest block is much older than usual, and none comes while this
+     * call watches: the age alone would depend on this host's clock.
+     *
+     * @return empty if a block came, if the chain has no block yet, or if it only waits for a transaction
+     */
+    public static Optional<HaltedChain> find(ChainRpc chain, Clock clock) throws IOException, InterruptedException {
+        NodeStatus newest = chain.current();
+        if (newest.height() == 0) {
+            return Optional.empty();
+        }
+        Duration interval = interval(chain, newest);
+        Duration left = HaltRule.overdueAfter(interval).minus(Duration.between(newest.time(), clock.instant()));
+        long watch = Math.min(
+                LONGEST_WATCH.toMillis(), Math.max(SHORTEST_WATCH.plus(interval).toMillis(), left.toMillis()));
+        for (long watched = 0; watched < watch; watched += BETWEEN_READS.toMillis()) {
+            if (chain.current().height() > newest.height()) {
+                return Optional.empty();
+            }
+            TimeUnit.MILLISECONDS.sleep(BETWEEN_READS.toMillis());
+        }
+        ValidatorSet validators = chain.validators();
+        ConsensusState votes = votesAbove(chain, validators, newest.height());
+        return HaltRule.explainsQuiet(votes, newest.height())
+                ? Optional.empty()
+                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, validators, votes));
+    }
+
+    /**
+     * The votes for the height that the chain is deciding.
+     *
+     * @param newest a block that the chain has
+     * @throws IOException also if the answer is from a node that does not have that block
+     */
+    public static ConsensusState votesAbove(ChainRpc chain, long newest) throws IOException, InterruptedException {
+        return votesAbove(chain, chain.validators(), newest);
+    }
+
+    private static ConsensusState votesAbove(ChainRpc chain, ValidatorSet validators, long newest)
+            throws IOException, InterruptedException {
+        ConsensusState votes = chain.consensusState(validators);
+        if (votes.height() <= newest) {
+            throw new IOException("node " + chain + ": it is deciding height " + votes.height()
+                    + ", although the chain has block " + newest);
+        }
+        return votes;
+    }
+
+    /** The first block of a chain has the time of the genesis file, which says nothing about the interval. */
+    private static Duration interval(ChainRpc chain, NodeStatus newest) throws IOException, InterruptedException {
+        long older = Math.max(newest.height() - BLOCKS_FOR_INTERVAL, Math.max(1, newest.earliest()) + 1);
+        return older >= newest.height()
+                ? SHORTEST_WATCH
+                : Duration.between(chain.commit(older).time(), newest.time()).dividedBy(newest.height() - older);
+    }
+
+    /** Whether a key with this mark can never vote at the height that the chain waits at. */
+    public boolean isClosedBy(HeightRoundStep mark) {
+        return mark.compareTo(HeightRoundStep.endOf(waitsAt)) >= 0;
+    }
+
+    /**
+     * Says that the chain is halted, and what a mark that closes its height would do.
+     *
+     * @param address of the key, upper-case hex, if it is known
+     */
+    public String warning(Optional<String> address) {
+        Optional<Double> share = address.map(known -> validators.share(List.of(known)));
+        return "chain " + chainId + " is halted at height " + waitsAt
+                + share.map(part -> ", and this validator has " + Math.round(part * 100) + " % of the voting power")
+                        .orElse("")
+                + ". With this mark the key never votes at that height. If the chain waits for this validator, it stays"
+                + " halted";
+    }
+}

@@ -1,0 +1,167 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.rpc.NodeRpc;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code --watch-blocks} and {@code --rpc}: watch the chain for another signer of the key before the key signs here.
+ * With {@code --rpc} alone, commands only read the chain.
+ */
+public final class WatchOption {
+    private static final int MOST = 1000;
+    private static final Duration BETWEEN = Duration.ofMillis(500);
+    /** How long to wait for one block. Chains make a block in one to ten seconds; failed rounds take longer. */
+    private static final Duration FOR_ONE = Duration.ofSeconds(30);
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+            names = "--watch-blocks",
+            paramLabel = "N",
+            description = "First watch N new blocks, and refuse if one has a signature by the key; needs --rpc.")
+    private Integer blocks;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "RPC address of a node of the chain, such as http://HOST:26657, to check the mark"
+                    + " against. Repeat it, so that one node may fail.")
+    private List<URI> rpc = List.of();
+
+    public List<URI> addresses() {
+        return rpc;
+    }
+
+    /** Whether the operator asked for a watch. */
+    public boolean watches() {
+        if (blocks != null && rpc.isEmpty()) {
+            throw usage("--watch-blocks and --rpc go together");
+        }
+        if (blocks != null && (blocks < 1 || blocks > MOST)) {
+            throw usage("--watch-blocks is 1 to " + MOST + ", not " + blocks);
+        }
+        return blocks != null;
+    }
+
+    private ParameterException usage(String what) {
+        return new ParameterException(command.commandLine(), what);
+    }
+
+    /** Watches the chain if the options ask for it; fails with {@link CommandException}. */
+    public void watch(String chainId, ConsensusPublicKey key) {
+        if (!watches()) {
+            return;
+        }
+        String address = ConsensusAddress.of(key).hex();
+        Lines err = new Lines(command.commandLine().getErr());
+        err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures of " + address);
+        new ForeignSignatures(nodes(), chainId, BETWEEN, System::nanoTime)
+                .watch(address, blocks, FOR_ONE.multipliedBy(blocks + 2L), err);
+    }
+
+    /** As the other method, for the mark that an import would give a key; a key that signs here already passes. */
+    public void requireAbove(EnrolmentReport plan) {
+        if (plan.already() || plan.action().equals(EnrolmentReport.RAISE)) {
+            return;
+        }
+        LedgerReport.Mark mark = plan.mark();
+        Step step = Stream.of(Step.values())
+                .filter(one -> one.toString().equals(mark.step()))
+                .findFirst()
+                .orElseThrow();
+        requireAbove(
+                new KeyId(plan.chainId(), ConsensusPublicKey.ofHex(plan.publicKey())),
+                new HeightRoundStep(mark.height(), mark.round(), step),
+                "copy the state file that the last one wrote, and import that");
+    }
+
+    /**
+     * Refuses a mark below a signature of the key that a node of {@code --rpc} has.
+     *
+     * @param next what to do once no other signer runs
+     */
+    public void requireAbove(KeyId key, HeightRoundStep mark, String next) {
+        new SignaturesAbove(nodes(), System::nanoTime)
+                .requireMarkAbove(
+                        key, mark, next, new Lines(command.commandLine().getErr())::say);
+    }
+
+    /**
+     * The highest block that a node of {@code --rpc} has; empty without nodes.
+     *
+     * @throws CommandException {@code WATCH_NOT_DONE} if none of them answers for this chain
+     */
+    public OptionalLong newest(String chainId) {
+        OptionalLong newest = OptionalLong.empty();
+        List<String> failed = new ArrayList<>();
+        for (NodeRpc node : nodes()) {
+            try {
+                newest = OptionalLong.of(Math.max(newest.orElse(0), node.newest(chainId)));
+            } catch (IOException e) {
+                failed.add(node + ": " + e.getMessage());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                failed.add(node + ": interrupted");
+            }
+        }
+        if (newest.isEmpty() && !failed.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.WATCH_NOT_DONE, "no node says how high the chain is: " + String.join("; ", failed));
+        }
+        return newest;
+    }
+
+    private record Lines(PrintWriter err) implements ForeignSignatures.Progress {
+        @Override
+        public void noSignature(long height) {
+            say("block " + height + ": none");
+        }
+
+        @Override
+        public void trouble(String line) {
+            say("node " + line);
+        }
+
+        private void say(String line) {
+            err.println(line);
+            err.flush();
+        }
+    }
+
+    /** The same options as command line arguments, to run the command on another member. */
+    public String arguments() {
+        String nodes = rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
+        return (watches() ? " --watch-blocks " + blocks : "") + nodes;
+    }
+
+    private List<NodeRpc> nodes() {
+        try {
+            return rpc.stream().map(NodeRpc::new).toList();
+        } catch (IllegalArgumentException e) {
+            throw usage("--rpc: " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.raftkms.signer.cli.cluster;
+
+import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterDrainCommand;
+import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterFinalizeUpgradeCommand;
+import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterTransferCommand;
+import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterUndrainCommand;
+import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterAddCommand;
+import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterRemoveCommand;
+import io.raftkms.signer.cli.cluster.MembershipCommands.ClusterReplaceCommand;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.growth.ClusterGrowCommand;
+import io.raftkms.signer.cli.init.ClusterInitCommand;
+import io.raftkms.signer.cli.recovery.ClusterRecoverCommand;
+import io.raftkms.signer.cli.relay.ClusterRelayCommand;
+import io.raftkms.signer.cli.status.ClusterStatusCommand;
+import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.api.DrainReport;
+import io.raftkms.signer.service.api.TransferReport;
+import io.raftkms.signer.service.api.TransferRequest;
+import io.raftkms.signer.service.api.UpgradeReport;
+import io.raftkms.signer.service.api.UpgradeRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms cluster …}. */
+@Command(
+        name = "cluster",
+        description = "Create and manage a cluster.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            ClusterInitCommand.class,
+            ClusterGrowCommand.class,
+            ClusterRecoverCommand.class,
+            ClusterRunCommand.class,
+            ClusterStatusCommand.class,
+            ClusterTransferCommand.class,
+            ClusterDrainCommand.class,
+            ClusterUndrainCommand.class,
+            ClusterAddCommand.class,
+            ClusterRemoveCommand.class,
+            ClusterReplaceCommand.class,
+            CertificateCommand.class,
+            ClusterRelayCommand.class,
+            SharesCommand.class,
+            ClusterFinalizeUpgradeCommand.class,
+        })
+public final class ClusterCommand extends CommandGroup {
+    /** {@code raftkms cluster transfer}. */
+    @Command(
+            name = "transfer",
+            description = "Transfer leadership to another member while signing continues.",
+            exitCodeList = {
+                ExitHelp.OK + "another member leads",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.NO_LEADER + "leadership did not move"
+            })
+    static final class ClusterTransferCommand extends MemberCommand<TransferReport> {
+        @Option(
+                names = "--to",
+                paramLabel = "MEMBER",
+                description = "The new leader; default: the most up-to-date follower.")
+        private String to;
+
+        ClusterTransferCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected TransferReport ask(MemberConnection connection) {
+            return connection.onLeader(
+                    AdminRoute.TRANSFER,
+                    new TransferRequest(to),
+                    file -> "raftkms cluster transfer -c " + file + (to == null ? "" : " --to " + Text.shellWord(to)));
+        }
+
+        @Override
+        protected void print(TransferReport report, PrintWriter out) {
+            out.println(report.leader() + " leads, after " + report.milliseconds() + " ms");
+        }
+    }
+
+    /** What {@code cluster drain} and {@code cluster undrain} have in common. */
+    @Command(
+            exitCodeList = {
+                ExitHelp.OK + "done, or already done",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED + "refused: no other member could lead",
+                ExitHelp.NO_LEADER + "leadership did not move"
+            })
+    abstract static class DrainingCommand extends MemberCommand<DrainReport> {
+        private final AdminRoute<AdminRequest, DrainReport> route;
+
+        DrainingCommand(Environment environment, AdminRoute<AdminRequest, DrainReport> route) {
+            super(environment);
+            this.route = route;
+        }
+
+        @Override
+        protected DrainReport ask(MemberConnection connection) {
+            return connection.call(route, new AdminRequest());
+        }
+
+        @Override
+        protected void print(DrainReport report, PrintWriter out) {
+            out.println(report.member() + (report.drained() ? " is drained; " : " is not drained; ")
+                    + (report.leader() == null ? "nobody" : report.leader()) + " leads");
+        }
+    }
+
+    /** {@code raftkms cluster drain}. */
+    @Command(
+            name = "drain",
+            description =
+                    "Drain this member before planned work on its host: it gives up leadership and does not stand for"
+                            + " election until it is undrained, even after a restart. It keeps voting and signing.")
+    static final class ClusterDrainCommand extends DrainingCommand {
+        ClusterDrainCommand(Environment environment) {
+            super(environment, AdminRoute.DRAIN);
+        }
+    }
+
+    /** {@code raftkms cluster undrain}. */
+    @Command(name = "undrain", description = "Let this member stand for election again.")
+    static final class ClusterUndrainCommand extends DrainingCommand {
+        ClusterUndrainCommand(Environment environment) {
+            super(environment, AdminRoute.UNDRAIN);
+        }
+    }
+
+    /** {@code raftkms cluster finalize-upgrade}. */
+    @Command(
+            name = "finalize-upgrade",
+            description = {
+                "Run this after every member was upgraded: the cluster then uses the new log entry version. Members cannot"
+                        + " return to the old version of raftkms.",
+                "Refused until every member reports that it knows the new version. It may be repeated."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the cluster uses the newest log entry version that all its members know",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "a member does not answer or runs an older program",
+                ExitHelp.NO_LEADER_IN_TIME
+            })
+    static final class ClusterFinalizeUpgradeCommand extends MemberCommand<UpgradeReport> {
+        ClusterFinalizeUpgradeCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected UpgradeReport ask(MemberConnection connection) {
+            return connection.onLeader(
+                    AdminRoute.FINALIZE_UPGRADE,
+                    new UpgradeRequest(),
+                    file -> "raftkms cluster finalize-upgrade -c " + file);
+        }
+
+        @Override
+        protected void print(UpgradeReport report, PrintWriter out) {
+            out.println(
+                    report.already()
+                            ? "nothing to do: log entries have version " + report.version()
+                                    + ", and no member knows a newer one"
+                            : "log entries have version " + report.version() + " from now on");
+        }
+    }
+}

@@ -1,0 +1,211 @@
+package io.raftkms.signer.cli.config;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.config.ConfigCommand.ConfigCheckCommand;
+import io.raftkms.signer.cli.config.ConfigCommand.ConfigShowCommand;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.NoiseIdentities;
+import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationListing;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Notice;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.ConfigurationReading.Spot;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms config …}. */
+@Command(
+        name = "config",
+        description = "Check and show configuration files.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {ConfigCheckCommand.class, ConfigShowCommand.class})
+public final class ConfigCommand extends CommandGroup {
+    /** {@code raftkms config check FILE}. */
+    @Command(
+            name = "check",
+            description = {
+                "Check a raftkms.toml, tmkms.toml or relay.toml.",
+                "Shows all errors at once, each with line, column and a suggestion. Then checks the key and TLS files that"
+                        + " it names, as a start does: missing, unreadable, open to others, damaged. For a relay, it checks only relay.toml itself.",
+                "Warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
+                "For a noise:// address it shows this member's peer id, and the line that the node needs."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the file can be used",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION + "the file has errors",
+                ExitHelp.FILE + "the file, or a key file that it names, is missing or unreadable",
+                ExitHelp.KEY + "a key file that it names cannot be used",
+                ExitHelp.TLS + "TLS material that it names cannot be used",
+                ExitHelp.STATE + "the home has no identity yet: run raftkms init"
+            })
+    static final class ConfigCheckCommand extends BaseCommand {
+        @Parameters(paramLabel = "FILE", description = "The configuration file.")
+        private Path given;
+
+        @Mixin
+        private ResultOption result;
+
+        ConfigCheckCommand(Environment environment) {
+            super(environment);
+        }
+
+        /** What {@code --json} prints. */
+        record Result(
+                String file,
+                boolean valid,
+                List<Finding> problems,
+                List<Finding> notices,
+                List<Admission> noise,
+                List<String> shares) {}
+
+        /** One problem or notice. For one about another file, line and column are 0. */
+        record Finding(String code, int line, int column, String text) {
+            static Finding of(String code, Spot spot, String text) {
+                return new Finding(code, spot.line(), spot.column(), text);
+            }
+        }
+
+        @Override
+        public Integer call() {
+            Path file = environment.path(given);
+            ConfigurationReading reading = ConfigurationFile.readEither(file);
+            if (reading instanceof ConfigurationReading.OfRelay relay) {
+                return accept(file, relay);
+            }
+            if (reading instanceof ConfigurationReading.Invalid invalid) {
+                List<Finding> problems = invalid.problems().stream()
+                        .map(one -> Finding.of(one.fault().code(), one.spot(), one.text()))
+                        .toList();
+                return refuse(
+                        Problem.failures(file, invalid.problems()),
+                        new Result(file.toString(), false, problems, List.of(), List.of(), List.of()));
+            }
+            ConfigurationReading.Valid valid = (ConfigurationReading.Valid) reading;
+            ConfiguredFiles.Findings found = new ConfiguredFiles(valid.configuration(), environment.clock()).check();
+            List<Notice> notices = ConfigurationOption.notices(valid, environment);
+            Result checked = new Result(
+                    file.toString(),
+                    found.faults().isEmpty(),
+                    found.faults().stream()
+                            .map(one -> new Finding(one.code().code(), 0, 0, one.detail()))
+                            .toList(),
+                    Stream.concat(
+                                    notices.stream().map(one -> Finding.of("", one.spot(), one.text())),
+                                    found.warnings().stream().map(one -> new Finding("", 0, 0, one.text())))
+                            .toList(),
+                    NoiseIdentities.admissions(valid.configuration()),
+                    found.shares());
+            if (!checked.valid()) {
+                if (!result.asJson()) {
+                    // They may be the reason why a file is missing.
+                    notices.stream().filter(Notice::probableMistake).forEach(notice -> say(text(file, notice)));
+                }
+                return refuse(found.faults(), checked);
+            }
+            result.print(checked, out -> {
+                out.println(file + " is valid: " + summary(valid.configuration()));
+                checked.shares().forEach(out::println);
+                checked.noise().forEach(admission -> out.println(admission.text()));
+                notices.forEach(notice -> out.println(text(file, notice)));
+                found.warnings().forEach(one -> out.println("warning: " + one.text() + ". To do: " + one.toDo()));
+            });
+            return ExitCode.OK.code();
+        }
+
+        private int accept(Path file, ConfigurationReading.OfRelay relay) {
+            List<Finding> notices = relay.notices().stream()
+                    .map(one -> Finding.of("", one.spot(), one.text()))
+                    .toList();
+            result.print(new Result(file.toString(), true, List.of(), notices, List.of(), List.of()), out -> {
+                out.println(file + " is valid: a relay; "
+                        + Text.counted(relay.configuration().validators().size(), "validator node"));
+                relay.notices().forEach(notice -> out.println(text(file, notice)));
+            });
+            return ExitCode.OK.code();
+        }
+
+        private static String text(Path file, Notice notice) {
+            return notice.probableMistake()
+                    ? file + ":" + notice.spot() + ": warning: " + notice.text()
+                    : ConfigurationOption.text(file, notice);
+        }
+
+        /** People get the failures like those of any command, and scripts the whole result. */
+        private int refuse(List<Failure> failures, Result checked) {
+            if (!result.asJson()) {
+                throw new CommandException(failures);
+            }
+            result.print(checked, out -> {});
+            return failures.get(0).code().exitCode().code();
+        }
+
+        private static String summary(Configuration configuration) {
+            String cluster = configuration
+                    .cluster()
+                    .map(settings -> (configuration.isWitness() ? "witness " : "member ")
+                            + settings.self().id().name() + " of cluster " + settings.id() + ", "
+                            + Text.counted(settings.members().size(), "member"))
+                    .orElse("a cluster of one");
+            return cluster + "; " + Text.counted(configuration.chains().size(), "chain") + ", "
+                    + Text.counted(configuration.validators().size(), "validator node") + ", "
+                    + Text.counted(configuration.keys().size(), "key");
+        }
+    }
+
+    /** {@code raftkms config show}. */
+    @Command(
+            name = "show",
+            description = {
+                "Show the settings that a start would take, as TOML: every key with its value, and behind it the line of"
+                        + " the file that sets it, or `default`.",
+                "The text is itself a valid configuration for the same home. It holds no secret: keys are named by their"
+                        + " paths."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "shown",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the file is missing or unreadable"
+            })
+    static final class ConfigShowCommand extends BaseCommand {
+        @Mixin
+        private ConfigurationOption config;
+
+        ConfigShowCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            Configuration configuration = config.configuration();
+            try {
+                out().print(ConfigurationListing.text(configuration));
+                out().flush();
+                return ExitCode.OK.code();
+            } catch (IOException e) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_UNREADABLE,
+                        configuration.file() + " cannot be read again: " + Text.reason(e),
+                        e);
+            }
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code raftkms config}, and the check of the files that a configuration names. */
+package io.raftkms.signer.cli.config;

@@ -1,0 +1,45 @@
+package io.raftkms.signer.cli.connection;
+
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.config.Configuration;
+import java.io.PrintWriter;
+import picocli.CommandLine.Mixin;
+
+/**
+ * A command that asks the running member of a configuration, and prints its answer.
+ *
+ * @param <T> the answer
+ */
+public abstract class MemberCommand<T> extends BaseCommand {
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
+    protected MemberCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        Configuration configuration = config.configuration();
+        check(configuration);
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            T report = ask(connection);
+            result.print(report, out -> print(report, out));
+        }
+        return ExitCode.OK.code();
+    }
+
+    /** Refuses what cannot work with this configuration, before the member is asked. */
+    protected void check(Configuration configuration) {}
+
+    protected abstract T ask(MemberConnection connection);
+
+    /** Prints the answer for people; {@code --json} prints it without this. */
+    protected abstract void print(T report, PrintWriter out);
+}

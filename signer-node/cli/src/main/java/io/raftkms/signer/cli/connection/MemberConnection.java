@@ -1,0 +1,230 @@
+package io.raftkms.signer.cli.connection;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.service.StartLine;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** A command's connection to the running member of a configuration. */
+public final class MemberConnection implements AutoCloseable {
+    private static final Duration LEADER_WAIT = Duration.ofSeconds(10);
+    private static final Duration MARGIN = Duration.ofSeconds(5);
+
+    /** Devices that hang and links that end take their time. */
+    private static final Duration RELOAD = Duration.ofMinutes(1);
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(250);
+
+    private final Configuration configuration;
+    private final PrintWriter err;
+    private final AdminClient client;
+
+    /** @param err for what the operator should know while a command waits */
+    public MemberConnection(Configuration configuration, PrintWriter err) {
+        this.configuration = configuration;
+        this.err = err;
+        this.client = new AdminClient(configuration.admin().socket());
+    }
+
+    public Configuration configuration() {
+        return configuration;
+    }
+
+    public ClusterReport status() {
+        return get(AdminRoute.STATUS);
+    }
+
+    public LedgerReport ledger() {
+        return get(AdminRoute.STATE);
+    }
+
+    /** Asks for a report that any member can give. */
+    public <T> T get(AdminRoute<Void, T> route) {
+        try {
+            return answered(() -> client.get(route));
+        } catch (CommandException failed) {
+            Failure first = failed.failures().get(0);
+            if (first.code() != MessageCode.OUTCOME_UNKNOWN) {
+                throw failed;
+            }
+            // A question changes nothing, so the advice for commands does not fit.
+            throw new CommandException(
+                    first.code(),
+                    first.detail(),
+                    "the member's process may hang: ask another member, and restart this one if that says that it does"
+                            + " not answer");
+        }
+    }
+
+    /** Runs a command that any member accepts. */
+    public <Q, T> T call(AdminRoute<Q, T> route, Q request) {
+        return answered(() -> client.call(route, request));
+    }
+
+    /** Lets the member read its configuration again. */
+    public ReloadReport reload() {
+        return answered(() -> client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD));
+    }
+
+    /** If the member does not run, names the command that starts this one. */
+    private <T> T answered(Supplier<T> call) {
+        try {
+            return call.get();
+        } catch (CommandException failed) {
+            Failure first = failed.failures().get(0);
+            if (first.code() != MessageCode.MEMBER_NOT_RUNNING) {
+                throw failed;
+            }
+            throw new CommandException(
+                    first.code(),
+                    first.detail(),
+                    "start the member: " + StartLine.of(configuration.file())
+                            + ". If it is running, run the command as a user who may open the socket.");
+        }
+    }
+
+    /**
+     * Runs a command that the leader carries out. The member passes it on to the leader if that is another one.
+     *
+     * @param lineFor the command line for another member's configuration file
+     * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader, if the leader takes
+     *     this command only over its own socket
+     */
+    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, UnaryOperator<String> lineFor) {
+        return onLeader(route, request, LEADER_WAIT, lineFor);
+    }
+
+    /**
+     * As the other method, for commands that may take longer.
+     *
+     * @param limit how long the command itself may take
+     */
+    public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
+        awaitLeader();
+        try {
+            return answered(() -> client.call(route, request, limit.plus(MARGIN)));
+        } catch (CommandException failed) {
+            Failure first = failed.failures().get(0);
+            if (first.code() != MessageCode.NOT_THE_LEADER) {
+                throw failed;
+            }
+            return siblingConfiguration(configuration, first.detail())
+                    .flatMap(file -> onSocketOf(file, route, request, limit))
+                    .orElseThrow(() -> notTheLeader(first.detail(), lineFor));
+        }
+    }
+
+    /** Asks the leader over its own socket; empty if it does not run there. */
+    private <Q, T> Optional<T> onSocketOf(Path file, AdminRoute<Q, T> route, Q request, Duration limit) {
+        if (!(ConfigurationFile.read(file) instanceof ConfigurationReading.Valid valid)) {
+            return Optional.empty();
+        }
+        try (AdminClient leader = new AdminClient(valid.configuration().admin().socket())) {
+            T answer = leader.call(route, request, limit.plus(MARGIN));
+            err.println("Ran on the leader, using " + file + ".");
+            return Optional.of(answer);
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+                throw failed;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Fails if this member does not lead, for a command that the leader takes only over its own socket. Called before
+     * the operator is asked anything, and before the command waits for something that would then be refused.
+     *
+     * @param lineFor the command line for another member's configuration file
+     * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader
+     */
+    public void requireLeader(UnaryOperator<String> lineFor) {
+        ClusterReport report = awaitLeader();
+        if (!report.leader().equals(report.self())) {
+            throw notTheLeader(report.leader(), lineFor);
+        }
+    }
+
+    private CommandException notTheLeader(String leader, UnaryOperator<String> lineFor) {
+        String file = siblingConfiguration(configuration, leader)
+                .map(Text::shellWord)
+                .orElseGet(() -> configuration.file().getFileName().toString());
+        return new CommandException(
+                MessageCode.NOT_THE_LEADER,
+                "member " + leader + " is the leader; this is " + configuration.file(),
+                "on " + leader + ": " + lineFor.apply(file));
+    }
+
+    /** The configuration file of another member, if its home is where {@code cluster init} put it: next to this one. */
+    public static Optional<Path> siblingConfiguration(Configuration one, String other) {
+        return Optional.ofNullable(one.home().getParent())
+                .map(homes -> homes.resolve(other).resolve(one.file().getFileName()))
+                .filter(Files::exists);
+    }
+
+    /**
+     * Waits up to ten seconds for a leader, and prints which members do not answer.
+     *
+     * @throws CommandException {@code NO_LEADER} if there is none by then
+     */
+    public ClusterReport awaitLeader() {
+        long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
+        String said = "";
+        while (true) {
+            ClusterReport report = status();
+            if (report.leader() != null) {
+                return report;
+            }
+            String missing = missing(report.members());
+            if (!missing.equals(said)) {
+                err.println("waiting for a leader; no answer from: " + missing);
+                err.flush();
+                said = missing;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new CommandException(
+                        MessageCode.NO_LEADER,
+                        "no leader within " + LEADER_WAIT.toSeconds() + " s; no answer from: " + missing);
+            }
+            try {
+                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(MessageCode.NO_LEADER, "interrupted while waiting for a leader", e);
+            }
+        }
+    }
+
+    private static String missing(List<ClusterReport.Member> members) {
+        String names = members.stream()
+                .filter(member -> !member.reachable())
+                .map(member -> member.name() + " (" + member.address() + ")")
+                .collect(Collectors.joining(", "));
+        return names.isEmpty() ? "nobody (an election is in progress)" : names;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

@@ -1,0 +1,31 @@
+package io.raftkms.signer.cli.console;
+
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.util.Map;
+
+/**
+ * What commands get from outside of the program.
+ *
+ * @param variables environment variables
+ * @param directory the current directory, absolute
+ */
+public record Environment(Clock clock, SecureRandom random, Map<String, String> variables, Path directory) {
+    public Environment {
+        variables = Map.copyOf(variables);
+    }
+
+    /** A path from the command line, of which a relative one begins in the current directory; null if none was given. */
+    public Path path(Path given) {
+        return given == null ? null : directory.resolve(given).normalize();
+    }
+
+    public static Environment ofProcess() {
+        return new Environment(
+                Clock.systemUTC(),
+                new SecureRandom(),
+                System.getenv(),
+                Path.of("").toAbsolutePath());
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftkms.signer.cli.console;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import java.io.Console;
+
+/**
+ * Something that an operator must confirm before a command goes on.
+ *
+ * @param unconfirmed the failure without the right answer
+ * @param option confirms it in advance; null if no script may do that
+ */
+public record TerminalQuestion(MessageCode unconfirmed, String option) {
+    /** The terminal to ask on; without one, the command ends. */
+    public Console console() {
+        Console console = System.console();
+        if (console == null) {
+            throw new CommandException(
+                    unconfirmed,
+                    "there is no terminal to ask on" + (option == null ? "" : ", and " + option + " was not given"));
+        }
+        return console;
+    }
+
+    /**
+     * Ends the command unless the operator types exactly this answer.
+     *
+     * @param named the answer, for the message
+     */
+    public void require(String answer, String prompt, String named) {
+        if (!answer.equals(console().readLine("%s", prompt))) {
+            throw new CommandException(unconfirmed, "the answer was not " + named);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.raftkms.signer.cli.demo;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.service.OwnProgram;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.EnrolRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The three members of a demo: child processes, each with a log file next to its home. */
+public final class DemoCluster implements AutoCloseable {
+    static final List<String> NAMES = List.of("a", "b", "c");
+    private static final long READY_SECONDS = 120;
+    private static final long CHECK_MILLIS = 200;
+    private static final Set<MessageCode> LEADERSHIP_MOVED =
+            Set.of(MessageCode.NOT_THE_LEADER, MessageCode.NO_LEADER, MessageCode.OUTCOME_UNKNOWN);
+
+    private final Path directory;
+    private final Map<String, MemberProcess> members = new LinkedHashMap<>();
+
+    private DemoCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    /**
+     * Makes the homes, with a throw-away key and the same command that an operator would use; starts nothing.
+     *
+     * @param base an empty directory
+     * @param clusterInit runs a raftkms command with these arguments
+     * @param members as {@code --member} takes them
+     * @param validatorPort port of the validator node on loopback
+     */
+    static DemoCluster create(
+            Path base,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            String chainId,
+            List<String> members,
+            int validatorPort)
+            throws IOException {
+        return create(base, clusterInit, random, chainId, members, "127.0.0.1:" + validatorPort);
+    }
+
+    /** Likewise, for a validator node at {@code HOST:PORT}. */
+    static DemoCluster create(
+            Path base,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            String chainId,
+            List<String> members,
+            String validator)
+            throws IOException {
+        Path keyFile = base.resolve("priv_validator_key.json");
+        try (SecretSeed seed = SecretSeed.random(random)) {
+            byte[] content = new PrivValidatorKeyFile(seed.ed25519PublicKey(), seed).encode();
+            new SecretFile(ProcessGroups.ofThisProcess()).create(keyFile, content);
+        } catch (KeyFaultException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        Path directory = base.resolve("cluster");
+        List<String> arguments = new ArrayList<>(List.of("cluster", "init", "--chain-id", chainId));
+        members.forEach(member -> arguments.addAll(List.of("--member", member)));
+        arguments.addAll(List.of("--validator", "tcp://" + validator));
+        arguments.addAll(List.of("--key", keyFile.toString(), "--out", directory.toString()));
+        clusterInit.accept(arguments);
+        return new DemoCluster(directory);
+    }
+
+    public void start() throws IOException {
+        for (String name : NAMES) {
+            start(name, OwnProgram.start(home(name)));
+        }
+    }
+
+    /**
+     * Starts one member; the others can be started later.
+     *
+     * @param command runs {@code raftkms start} with its {@link #home}
+     */
+    void start(String name, List<String> command) throws IOException {
+        PrintWriter log = new PrintWriter(
+                Files.newBufferedWriter(
+                        directory.resolve(name + ".log"),
+                        StandardCharsets.UTF_8,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.APPEND),
+                true);
+        members.put(name, MemberProcess.start(name, command, log::println));
+    }
+
+    /** Stops one member in the regular way; it can be started again. */
+    void stop(String name) {
+        members.remove(name).close();
+    }
+
+    /** The configuration file of a member. */
+    Path home(String name) {
+        return directory.resolve(name).resolve("raftkms.toml");
+    }
+
+    /**
+     * Waits for a leader and enrols the key there.
+     *
+     * @return the leader's name
+     * @throws CommandException if no member leads in time
+     */
+    public String enrol(String chainId) throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        while (true) {
+            String leader = awaitLeader();
+            try (AdminClient client = client(leader)) {
+                client.call(AdminRoute.INIT, new EnrolRequest(chainId, null, 1L, null, null, null));
+                return leader;
+            } catch (CommandException failed) {
+                // Three members that start on one busy machine may hold more than one election. Repeating an equal
+                // enrolment is harmless.
+                if (!LEADERSHIP_MOVED.contains(failed.failures().get(0).code()) || System.nanoTime() - deadline > 0) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    /** Waits for a leader and returns its name; asks all members that run. */
+    public String awaitLeader() throws InterruptedException {
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_SECONDS);
+        while (System.nanoTime() - deadline < 0) {
+            for (String name : members.keySet()) {
+                requireAlive(name);
+                Optional<ClusterReport> report = report(name);
+                if (report.isPresent() && name.equals(report.get().leader())) {
+                    return name;
+                }
+            }
+            TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
+        }
+        throw new CommandException(
+                MessageCode.NO_LEADER, "no member leads after " + READY_SECONDS + " s; see " + directory + "/*.log");
+    }
+
+    private void requireAlive(String name) {
+        if (!members.get(name).isAlive()) {
+            throw new CommandException(
+                    MessageCode.NO_LEADER, "member " + name + " ended; see " + directory.resolve(name + ".log"));
+        }
+    }
+
+    public String killLeader() throws InterruptedException {
+        String leader = awaitLeader();
+        members.get(leader).kill();
+        return leader;
+    }
+
+    /** The cluster as this member sees it; empty if the member does not answer. */
+    Optional<ClusterReport> report(String name) {
+        try (AdminClient client = client(name)) {
+            return Optional.of(client.get(AdminRoute.STATUS));
+        } catch (CommandException notYet) {
+            return Optional.empty();
+        }
+    }
+
+    private AdminClient client(String name) {
+        ConfigurationReading reading = ConfigurationFile.read(home(name));
+        if (reading instanceof ConfigurationReading.Valid valid) {
+            return new AdminClient(valid.configuration().admin().socket());
+        }
+        throw new IllegalStateException("the demo wrote a configuration that is not valid: " + home(name));
+    }
+
+    @Override
+    public void close() {
+        members.values().forEach(MemberProcess::terminate);
+        members.values().forEach(MemberProcess::close);
+    }
+}

@@ -1,0 +1,168 @@
+package io.raftkms.signer.cli.demo;
+
+import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.signer.simulator.BenchReport;
+import io.raftkms.signer.simulator.FirstSignature;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.Observation;
+import io.raftkms.signer.simulator.ObservationCheck;
+import io.raftkms.signer.simulator.ObservationFile;
+import io.raftkms.signer.simulator.ObservedEvent;
+import io.raftkms.signer.simulator.Observer;
+import io.raftkms.signer.simulator.OneNodeLoad;
+import io.raftkms.signer.simulator.SimulatedValidator;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/**
+ * A whole demo: starts the cluster and a validator node, signs heights, kills the leader, and checks the signatures
+ * afterwards.
+ */
+public final class DemoRun {
+    private static final String CHAIN = "demo-1";
+    /** About the pace of a fast chain, so that sixty heights take a few seconds. */
+    private static final double SIGNATURES_PER_SECOND = 20;
+
+    private final Path base;
+    private final long heights;
+    private final Consumer<List<String>> clusterInit;
+    private final SecureRandom random;
+    private final Clock clock;
+    private final PrintWriter say;
+
+    /**
+     * @param base an empty directory
+     * @param clusterInit runs a raftkms command with these arguments
+     */
+    public DemoRun(
+            Path base,
+            long heights,
+            Consumer<List<String>> clusterInit,
+            SecureRandom random,
+            Clock clock,
+            PrintWriter say) {
+        this.base = base;
+        this.heights = heights;
+        this.clusterInit = clusterInit;
+        this.random = random;
+        this.clock = clock;
+        this.say = say;
+    }
+
+    /**
+     * Runs the demo on the calling thread.
+     *
+     * @param progress called with each height that is done
+     */
+    public DemoReport run(LongConsumer progress) throws IOException, InterruptedException {
+        FsyncProbe disk = FsyncProbe.measure(base);
+        Path observations = base.resolve("observations.jsonl");
+        NodeSettings node =
+                NodeSettings.defaults("demo", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), CHAIN);
+        try (ObservationFile file = new ObservationFile(observations)) {
+            FailoverClock failover = new FailoverClock(file, System::nanoTime);
+            FirstSignature first = new FirstSignature(failover);
+            try (SimulatedValidator validator = new SimulatedValidator(node, first, random, clock);
+                    DemoCluster cluster = cluster((InetSocketAddress) validator.listen(Duration.ZERO))) {
+                tell("starting three members");
+                cluster.start();
+                String leader = cluster.enrol(CHAIN);
+                tell("member " + leader + " leads; the key is enrolled");
+                validator.refreshPublicKey();
+                CompletableFuture<String> killed = new CompletableFuture<>();
+                BenchReport.Asked asked = new BenchReport.Asked(CHAIN, 1, heights, SIGNATURES_PER_SECOND, 0);
+                BenchReport load = new OneNodeLoad(validator, first, asked, clock).run(height -> {
+                    progress.accept(height);
+                    if (height == heights / 2) {
+                        // On a thread of its own, while requests go on.
+                        new Thread(() -> killLeader(cluster, failover, killed), "kill").start();
+                    }
+                });
+                String victim = killed.join();
+                ObservationCheck check = ObservationCheck.of(observations);
+                return new DemoReport(
+                        load,
+                        victim,
+                        BenchReport.millis(failover.gap().orElse(Duration.ZERO)),
+                        disk.fileSystem(),
+                        BenchReport.millis(disk.median()),
+                        check.signatures(),
+                        check.violations());
+            }
+        }
+    }
+
+    private DemoCluster cluster(InetSocketAddress validator) throws IOException {
+        List<Integer> ports = FreePorts.take(3 * DemoCluster.NAMES.size());
+        List<String> members = new ArrayList<>();
+        for (int i = 0; i < DemoCluster.NAMES.size(); i++) {
+            members.add(DemoCluster.NAMES.get(i) + "=127.0.0.1:" + ports.get(3 * i) + "," + ports.get(3 * i + 1)
+                    + ",http=" + ports.get(3 * i + 2));
+        }
+        return DemoCluster.create(base, clusterInit, random, CHAIN, members, validator.getPort());
+    }
+
+    private void killLeader(DemoCluster cluster, FailoverClock failover, CompletableFuture<String> killed) {
+        try {
+            String leader = cluster.killLeader();
+            failover.killed();
+            tell("killed member " + leader + ", which led");
+            killed.complete(leader);
+        } catch (InterruptedException | RuntimeException failed) {
+            killed.completeExceptionally(failed);
+        }
+    }
+
+    private void tell(String line) {
+        say.println(line);
+        say.flush();
+    }
+
+    /** Measures the time from a kill to the end of the next signature; passes every observation on. */
+    static final class FailoverClock implements Observer {
+        private final Observer next;
+        private final LongSupplier nanoTime;
+        private Long killedAt;
+        private Duration gap;
+
+        FailoverClock(Observer next, LongSupplier nanoTime) {
+            this.next = next;
+            this.nanoTime = nanoTime;
+        }
+
+        /** The leader was killed at this moment. */
+        synchronized void killed() {
+            killedAt = nanoTime.getAsLong();
+        }
+
+        @Override
+        public void observe(Observation observation) {
+            note(observation);
+            next.observe(observation);
+        }
+
+        private synchronized void note(Observation observation) {
+            boolean signature = observation.event() == ObservedEvent.SIGNATURE;
+            if (signature && killedAt != null && gap == null) {
+                gap = Duration.ofNanos(nanoTime.getAsLong() - killedAt);
+            }
+        }
+
+        synchronized Optional<Duration> gap() {
+            return Optional.ofNullable(gap);
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.raftkms.signer.cli.doctor;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.cli.doctor.FileChecks.DataDirectoryCheck;
+import io.raftkms.signer.cli.doctor.FileChecks.DiskChecks;
+import io.raftkms.signer.cli.doctor.FileChecks.EnrolmentChecks;
+import io.raftkms.signer.cli.doctor.MachineChecks.ClockCheck;
+import io.raftkms.signer.cli.doctor.MachineChecks.ProcessLimits;
+import io.raftkms.signer.cli.doctor.MachineChecks.SystemProgram;
+import io.raftkms.signer.cli.doctor.PeerChecks.Profile;
+import io.raftkms.signer.cli.doctor.PeerChecks.WrongHostCheck;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkms doctor}. */
+@Command(
+        name = "doctor",
+        description = {
+            "Check this machine and a member's files, before its first start or while it runs. Changes nothing.",
+            "Each line is PASS, WARN or FAIL, with what to do. Measures the disk (200 small writes) and the round trip"
+                    + " to the other members, and names the `profile` that fits. Never connects to a validator node:"
+                    + " that would take its signer away for seconds."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "no FAIL",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FOUND + "a FAIL",
+            "10-24, 32:likewise; a start or another command would end with this code"
+        })
+public final class DoctorCommand extends BaseCommand {
+    /** A file that is no configuration at all can have thousands of errors. */
+    private static final int MOST_ERRORS = 20;
+
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
+    public DoctorCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        DoctorReport report = examine();
+        result.print(report, report::print);
+        return report.worst().code();
+    }
+
+    private DoctorReport examine() {
+        List<Finding> findings = new ArrayList<>();
+        Configuration configuration;
+        try {
+            configuration = config.configuration();
+        } catch (CommandException unusable) {
+            add(findings, "configuration", unusable);
+            findings.addAll(machine(Optional.empty()));
+            return new DoctorReport(findings, null);
+        }
+        findings.add(Finding.pass("configuration", configuration.file().toString()));
+        findings.addAll(new FileChecks(configuration, environment.clock()).findings());
+        Path data = configuration.dataDirectory();
+        if (Files.isDirectory(data)) {
+            findings.add(DataDirectoryCheck.of(data));
+            findings.addAll(DiskChecks.of(data, configuration.disk()));
+        }
+        Optional<RunningMember> running = running(configuration, findings);
+        running.ifPresent(member -> findings.addAll(new EnrolmentChecks(configuration).against(member.status())));
+        // The tables in the file are those of the first start; members may have come and gone since.
+        Configuration present = configuration.withSavedMembers();
+        present.cluster().flatMap(WrongHostCheck::finding).ifPresent(findings::add);
+        String profile = present.cluster()
+                .flatMap(cluster -> others(present, cluster, findings))
+                .map(Profile::toString)
+                .orElse(null);
+        findings.addAll(machine(running));
+        return new DoctorReport(findings, profile);
+    }
+
+    /**
+     * What the running member says about itself.
+     *
+     * @param pid number of its process
+     */
+    private record RunningMember(ClusterReport status, long pid) {}
+
+    /** Asks over the admin socket; empty if no member runs here, or if it does not answer. */
+    private Optional<RunningMember> running(Configuration configuration, List<Finding> findings) {
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            return Optional.of(new RunningMember(
+                    connection.status(), connection.get(AdminRoute.PROCESS).pid()));
+        } catch (CommandException silent) {
+            if (silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
+                findings.add(Finding.warn(
+                        "enrolment",
+                        "not compared with the keys: no member runs here",
+                        "run this command again after the start"));
+            } else {
+                add(findings, "cluster", silent);
+            }
+            return Optional.empty();
+        }
+    }
+
+    /** The profile that fits the round trips; empty if no other voter answered. */
+    private Optional<Profile> others(Configuration configuration, ClusterSettings cluster, List<Finding> findings) {
+        PeerChecks others = new PeerChecks(configuration, cluster, environment.clock());
+        findings.addAll(others.measure());
+        Optional<Duration> farthest = others.farthest();
+        farthest.ifPresent(time -> findings.add(Profile.of(time).judge(time, configuration.timeouts())));
+        others.waiting().ifPresent(findings::add);
+        return farthest.map(Profile::of);
+    }
+
+    private static List<Finding> machine(Optional<RunningMember> running) {
+        String process = running.map(member -> Long.toString(member.pid())).orElse("self");
+        List<Finding> findings = new ArrayList<>();
+        findings.add(new ClockCheck(SystemProgram::output).finding());
+        findings.addAll(MachineChecks.of(new ProcessLimits(Path.of("/"), process)));
+        return findings;
+    }
+
+    private static void add(List<Finding> findings, String check, CommandException failed) {
+        failed.failures().stream().limit(MOST_ERRORS).forEach(failure -> findings.add(Finding.fail(check, failure)));
+    }
+
+    /**
+     * What {@code raftkms doctor} found.
+     *
+     * @param profile the {@code profile} that fits the round trips to the other members; null if none was measured
+     */
+    record DoctorReport(List<Finding> findings, String profile) {
+        /** The exit code of the first FAIL; 0 without one. */
+        ExitCode worst() {
+            return findings.stream()
+                    .filter(finding -> finding.level() == Finding.Level.FAIL)
+                    .findFirst()
+                    .flatMap(finding -> ExitCode.of(finding.exitCode()))
+                    .orElse(ExitCode.OK);
+        }
+
+        void print(PrintWriter out) {
+            Table table = new Table("%-5s %-14s %s");
+            for (Finding finding : findings) {
+                List<String> lines = finding.text().lines().toList();
+                table.row(finding.level(), finding.check(), lines.isEmpty() ? "" : lines.get(0));
+                lines.stream().skip(1).forEach(more -> table.row("", "", more));
+                if (finding.fix() != null) {
+                    table.row("", "", "to do: " + finding.fix());
+                }
+            }
+            table.print(out);
+            out.println(
+                    count(Finding.Level.PASS) + ", " + count(Finding.Level.WARN) + ", " + count(Finding.Level.FAIL));
+        }
+
+        private String count(Finding.Level level) {
+            return findings.stream().filter(finding -> finding.level() == level).count() + " " + level;
+        }
+    }
+
+    /**
+     * One line of the report.
+     *
+     * @param check what was looked at, in one or two words
+     * @param text what was found, with its measured values
+     * @param fix what to do; null if nothing is to be done
+     * @param exitCode of a FAIL: the code with which a start or another command would end, 25 if none would; else 0
+     */
+    record Finding(String check, Level level, String text, String fix, int exitCode) {
+        /** How much a finding matters. */
+        enum Level {
+            /** As it should be. */
+            PASS,
+            /** The member works, but worse, or something could not be determined. */
+            WARN,
+            /** The member does not start, does not sign, or could lose what it must keep. */
+            FAIL
+        }
+
+        static Finding pass(String check, String text) {
+            return new Finding(check, Level.PASS, text, null, ExitCode.OK.code());
+        }
+
+        static Finding warn(String check, String text, String fix) {
+            return new Finding(check, Level.WARN, text, fix, ExitCode.OK.code());
+        }
+
+        static Finding fail(String check, String text, String fix) {
+            return new Finding(check, Level.FAIL, text, fix, ExitCode.FOUND.code());
+        }
+
+        /** A failure with which a start or another command would end. */
+        static Finding fail(String check, Failure failure) {
+            return new Finding(
+                    check,
+                    Level.FAIL,
+                    failure.code() + " " + failure.detail(),
+                    failure.toDo().orElse(failure.code().toDo()),
+                    failure.code().exitCode().code());
+        }
+    }
+}

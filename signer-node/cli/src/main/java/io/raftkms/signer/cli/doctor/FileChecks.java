@@ -1,0 +1,391 @@
+package io.raftkms.signer.cli.doctor;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.Identity;
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.cli.config.ConfiguredFiles;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.demo.FsyncProbe;
+import io.raftkms.signer.cli.doctor.DoctorCommand.Finding;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Notice;
+import io.raftkms.signer.config.DiskSettings;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.SigningVerdict;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.UserPrincipal;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks the key files, certificates and identity that a start needs: each must exist, be private, whole and right. */
+final class FileChecks {
+    private static final String KEYS = "keys";
+    private static final String CERTIFICATES = "certificates";
+    private static final String IDENTITY = "identity";
+    /** From then on a member warns, too. */
+    private static final long DAYS_TO_RENEW = 30;
+
+    private final Configuration configuration;
+    private final Clock clock;
+
+    FileChecks(Configuration configuration, Clock clock) {
+        this.configuration = configuration;
+        this.clock = clock;
+    }
+
+    List<Finding> findings() {
+        List<Finding> findings = new ArrayList<>(probableMistakes());
+        ConfiguredFiles.Findings files = new ConfiguredFiles(configuration, clock).check();
+        files.faults().forEach(fault -> findings.add(Finding.fail(subject(fault), fault)));
+        files.warnings().forEach(warning -> findings.add(Finding.warn(KEYS, warning.text(), warning.toDo())));
+        if (findings.stream().noneMatch(finding -> finding.check().equals(KEYS))) {
+            findings.add(Finding.pass(
+                    KEYS,
+                    configuration.isWitness() && configuration.keys().isEmpty()
+                            ? "none: this member is a witness"
+                            : configuration.keys().size() + " consensus and "
+                                    + configuration.identityFiles().size()
+                                    + " connection keys: whole, and private to this user"));
+        }
+        files.shares().forEach(text -> findings.add(Finding.pass("threshold", text)));
+        try {
+            if (isWithout(findings, IDENTITY)) {
+                findings.add(identity());
+            }
+            if (isWithout(findings, CERTIFICATES) && isWithout(findings, IDENTITY)) {
+                findings.add(certificate());
+            }
+        } catch (MemberFaultException e) {
+            Failure failure = Failure.of(e.fault(), e.getMessage());
+            findings.add(Finding.fail(subject(failure), failure));
+        }
+        return findings;
+    }
+
+    private List<Finding> probableMistakes() {
+        Path file = configuration.file();
+        List<Notice> notices =
+                ConfigurationFile.read(file) instanceof ConfigurationReading.Valid valid ? valid.notices() : List.of();
+        return notices.stream()
+                .filter(Notice::probableMistake)
+                .map(notice -> Finding.warn(
+                        "configuration",
+                        notice.text(),
+                        "edit line " + notice.spot().line() + " of " + file))
+                .toList();
+    }
+
+    private static String subject(Failure failure) {
+        return switch (failure.code().exitCode()) {
+            case KEY, FILE -> KEYS;
+            case TLS -> CERTIFICATES;
+            default -> IDENTITY;
+        };
+    }
+
+    private static boolean isWithout(List<Finding> findings, String check) {
+        return findings.stream()
+                .noneMatch(finding ->
+                        finding.level() == Finding.Level.FAIL && finding.check().equals(check));
+    }
+
+    private Finding identity() throws MemberFaultException {
+        DataDirectory data = new DataDirectory(configuration.dataDirectory());
+        Identity identity = Identity.read(data);
+        if (configuration.cluster().isPresent()) {
+            ClusterSettings cluster = configuration.cluster().get();
+            identity.require(data, cluster.id(), cluster.self().id());
+        }
+        return Finding.pass(IDENTITY, "member " + identity.member() + " of cluster " + identity.clusterId());
+    }
+
+    /** Names and key were checked before; here it is about the time that is left. */
+    private Finding certificate() throws MemberFaultException {
+        CertificateFacts own = CertificateFacts.of(
+                PemFiles.certificates(configuration.tls().certificate()).get(0));
+        CertificateFacts authority = PemFiles.certificates(configuration.tls().ca()).stream()
+                .map(CertificateFacts::of)
+                .max(Comparator.comparing(CertificateFacts::until))
+                .orElseThrow();
+        CertificateFacts first = Stream.of(own, authority)
+                .min(Comparator.comparing(CertificateFacts::until))
+                .orElseThrow();
+        long days = Duration.between(clock.instant(), first.until()).toDays();
+        String text = "names and key fit; valid until " + first.until() + ", for " + days + " days";
+        if (days > DAYS_TO_RENEW) {
+            return Finding.pass(CERTIFICATES, text);
+        }
+        return Finding.warn(
+                CERTIFICATES,
+                text,
+                first.equals(own)
+                        ? "raftkms cluster cert request -c " + Text.shellWord(configuration.file())
+                        : "raftkms cluster cert new-ca, where the CA's key is");
+    }
+
+    /**
+     * Checks who owns and who may read a data directory. A command that was once run as root leaves files that the member
+     * cannot write, and the member then ends in the middle of its work.
+     */
+    static final class DataDirectoryCheck {
+        private static final String CHECK = "data directory";
+        private static final Set<PosixFilePermission> OWNERS = EnumSet.of(
+                PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
+
+        private DataDirectoryCheck() {}
+
+        static Finding of(Path data) {
+            try {
+                return finding(data, Files.getOwner(data));
+            } catch (IOException | UnsupportedOperationException e) {
+                String why = e instanceof IOException io ? Text.reason(io) : "its file system knows no owners";
+                return Finding.fail(
+                        CHECK, data + " cannot be examined: " + why, "run this command as the member's user");
+            }
+        }
+
+        private static Finding finding(Path data, UserPrincipal owner) throws IOException {
+            if (!Files.isWritable(data)) {
+                return Finding.fail(
+                        CHECK,
+                        data + " belongs to " + owner.getName() + ", and this user cannot write in it",
+                        "sudo -u " + Text.shellWord(owner.getName()) + " raftkms doctor …, as the member's user");
+            }
+            Search search = new Search(owner);
+            Files.walkFileTree(data, search);
+            if (search.found().isPresent()) {
+                return Finding.fail(
+                        CHECK,
+                        search.found().get() + " does not belong to " + owner.getName() + " like " + data,
+                        "chown -R " + Text.shellWord(owner.getName()) + " " + Text.shellWord(data));
+            }
+            return OWNERS.containsAll(Files.getPosixFilePermissions(data))
+                    ? Finding.pass(CHECK, data + " belongs to " + owner.getName() + " alone")
+                    : Finding.warn(CHECK, data + " is open to other users", "chmod 700 " + Text.shellWord(data));
+        }
+
+        /** Looks for the first file of another owner. */
+        private static final class Search extends SimpleFileVisitor<Path> {
+            private final UserPrincipal owner;
+            private Path foreign;
+
+            Search(UserPrincipal owner) {
+                this.owner = owner;
+            }
+
+            Optional<Path> found() {
+                return Optional.ofNullable(foreign);
+            }
+
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                try {
+                    if (!Files.getOwner(file).equals(owner)) {
+                        foreign = file;
+                        return FileVisitResult.TERMINATE;
+                    }
+                } catch (IOException gone) {
+                    // A running member replaces its files all the time.
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException gone) {
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult postVisitDirectory(Path directory, IOException gone) {
+                return FileVisitResult.CONTINUE;
+            }
+        }
+    }
+
+    /** Checks the disk of a data directory: free space, kind of file system, and how long an fsync takes. */
+    static final class DiskChecks {
+        private static final String SPACE = "disk space";
+        private static final String FSYNC = "disk fsync";
+        private static final long MEBIBYTE = 1024L * 1024;
+        private static final double NANOS_PER_MILLI = 1e6;
+
+        /** Every signature waits for an fsync on a majority of the members. */
+        private static final Duration SLOW_MEDIAN = Duration.ofMillis(10);
+        /** A third of the shortest election timeout. */
+        private static final Duration SLOW_P99 = Duration.ofMillis(50);
+
+        private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
+        private static final Set<String> OVER_THE_NETWORK =
+                Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "ceph", "fuse.sshfs", "fuse.glusterfs", "fuse.s3fs");
+
+        private DiskChecks() {}
+
+        static List<Finding> of(Path data, DiskSettings limits) {
+            return List.of(space(data.toFile().getUsableSpace(), limits), fsync(data));
+        }
+
+        static Finding space(long free, DiskSettings limits) {
+            String text = free / MEBIBYTE + " MiB are free for data/";
+            if (free < limits.floorFree()) {
+                String floor = limits.floorFree() / MEBIBYTE + " MiB";
+                return Finding.fail(SPACE, text + "; below " + floor + " the member does not lead", "free some space");
+            }
+            return free < limits.warnFree()
+                    ? Finding.warn(SPACE, text, "free some space before the member stops leading")
+                    : Finding.pass(SPACE, text);
+        }
+
+        private static Finding fsync(Path data) {
+            try {
+                return judge(FsyncProbe.measure(data));
+            } catch (IOException e) {
+                String detail = "a file in " + data + " could not be written: " + Text.reason(e);
+                return Finding.fail(FSYNC, Failure.of(MessageCode.FILE_NOT_WRITTEN, detail));
+            }
+        }
+
+        static Finding judge(FsyncProbe disk) {
+            String type = disk.fileSystem();
+            String text = String.format(
+                    Locale.ROOT, "%s, p50 %.2f ms, p99 %.2f ms", type, millis(disk.median()), millis(disk.p99()));
+            if (IN_MEMORY.contains(type)) {
+                return Finding.fail(
+                        FSYNC, text + "; a reboot empties it, and the member must be replaced", "put data/ on a disk");
+            }
+            if (OVER_THE_NETWORK.contains(type)) {
+                return Finding.fail(
+                        FSYNC,
+                        text + "; a network file system can forget what it has confirmed",
+                        "put data/ on a local disk");
+            }
+            boolean slow =
+                    disk.median().compareTo(SLOW_MEDIAN) > 0 || disk.p99().compareTo(SLOW_P99) > 0;
+            return slow
+                    ? Finding.warn(FSYNC, text + "; each signature waits for it", "use a faster disk, for data/ alone")
+                    : Finding.pass(FSYNC, text);
+        }
+
+        private static double millis(Duration duration) {
+            return duration.toNanos() / NANOS_PER_MILLI;
+        }
+    }
+
+    /** Compares the keys in the files of a configuration with those that the cluster has enrolled. */
+    static final class EnrolmentChecks {
+        private static final String CHECK = "enrolment";
+
+        private final Configuration configuration;
+
+        EnrolmentChecks(Configuration configuration) {
+            this.configuration = configuration;
+        }
+
+        /** One finding for each key on each of its chains, and one on whether the cluster signs. */
+        List<Finding> against(ClusterReport status) {
+            List<Finding> findings = new ArrayList<>();
+            findings.add(signing(status));
+            status.verdict()
+                    .warnings()
+                    .forEach(warning ->
+                            findings.add(Finding.warn("cluster", warning, "raftkms cluster status -c FILE")));
+            keys().map(key -> compare(key, status.keys())).forEach(findings::add);
+            return findings;
+        }
+
+        private static Finding signing(ClusterReport status) {
+            if (!status.ready()) {
+                return Finding.fail("cluster", "a vote would not be signed: " + status.cause(), status.next());
+            }
+            SigningVerdict verdict = status.verdict();
+            String runs = "member " + status.self() + " runs, and a vote would be signed";
+            return verdict.signing()
+                    ? Finding.pass("cluster", runs)
+                    : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
+        }
+
+        private Finding compare(MemberFacts.Key own, List<KeyReport> enrolled) {
+            List<KeyReport> ofChain = enrolled.stream()
+                    .filter(key -> key.chainId().equals(own.chainId()))
+                    .toList();
+            Optional<KeyReport> same = ofChain.stream()
+                    .filter(key -> key.publicKey().equals(own.publicKey()))
+                    .findFirst();
+            String options = " -c " + Text.shellWord(configuration.file()) + " --chain-id " + own.chainId();
+            if (same.isPresent()) {
+                return enrolled(same.get(), options);
+            }
+            if (ofChain.stream().anyMatch(key -> !key.state().equals("sealed"))) {
+                String detail = "the file holds key " + ConsensusPublicKey.brief(own.publicKey()) + " for chain "
+                        + own.chainId() + ", but another one is enrolled there";
+                return Finding.fail(CHECK, Failure.of(MessageCode.KEY_NOT_ENROLLED, detail));
+            }
+            return Finding.warn(
+                    CHECK,
+                    "key " + ConsensusPublicKey.brief(own.publicKey()) + " is not enrolled on chain " + own.chainId()
+                            + " yet",
+                    FirstMarks.of(configuration.home())
+                            .command(new KeyId(own.chainId(), ConsensusPublicKey.ofHex(own.publicKey())))
+                            .replace("-c FILE", "-c " + Text.shellWord(configuration.file())));
+        }
+
+        private static Finding enrolled(KeyReport key, String options) {
+            String text = "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
+                    + ", last position " + Text.mark(key.mark());
+            return switch (key.state()) {
+                case "sealed" -> Finding.fail(CHECK, text, "docs/life-cycle.md says how a sealed key comes back");
+                case "paused" -> Finding.warn(CHECK, text, "raftkms resume" + options);
+                default -> Finding.pass(CHECK, text);
+            };
+        }
+
+        /** Keys that cannot be used are left out; {@link FileChecks} reports them. */
+        private Stream<MemberFacts.Key> keys() {
+            KeyStores store =
+                    KeyStores.forCommands(new SecretFile(ProcessGroups.ofThisProcess()), configuration.dataDirectory());
+            return configuration.keys().stream().flatMap(key -> keys(key, store));
+        }
+
+        private static Stream<MemberFacts.Key> keys(KeySettings settings, KeyStores store) {
+            try (ConsensusKey key = store.open(settings)) {
+                return settings.chainIds().stream()
+                        .map(chain -> MemberFacts.Key.of(new KeyId(chain, key.publicKey()), true))
+                        .toList()
+                        .stream();
+            } catch (KeyFaultException unusable) {
+                return Stream.empty();
+            }
+        }
+    }
+}

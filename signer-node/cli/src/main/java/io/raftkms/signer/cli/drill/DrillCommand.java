@@ -1,0 +1,601 @@
+package io.raftkms.signer.cli.drill;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.bench.NodeCommand;
+import io.raftkms.signer.cli.bench.ThrowAwayKeyOption;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.drill.DrillCommand.DrillFailoverCommand;
+import io.raftkms.signer.cli.drill.DrillCommand.DrillSiteCommand;
+import io.raftkms.signer.cli.drill.FailoverDrill.FailoverKind;
+import io.raftkms.signer.cli.drill.SiteDrill.Outage;
+import io.raftkms.signer.cli.drill.SiteDrill.SiteReport;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.SiteDrills;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.simulator.ChainDriver;
+import io.raftkms.signer.simulator.ChainReport;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.Observer;
+import io.raftkms.signer.simulator.SimulatedValidator;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms drill}. */
+@Command(
+        name = "drill",
+        description = "Practise failures on a live cluster.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {DrillFailoverCommand.class, DrillSiteCommand.class})
+public final class DrillCommand extends CommandGroup {
+    /** What drills share: their options, the check that there is something to measure, and the report file. */
+    abstract static class LiveDrill extends NodeCommand {
+        private static final long MOST_RECOVER_SECONDS = 1_000_000;
+        private static final Duration LOAD_START = Duration.ofSeconds(30);
+        private static final int LOAD_SIGNED = 20;
+        private static final DateTimeFormatter IN_NAME =
+                DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
+
+        @Mixin
+        ConfigurationOption config;
+
+        @Option(
+                names = "--recover-within",
+                paramLabel = "SECONDS",
+                description =
+                        "How long it may take after a failure until every member is ready again; 120 unless given.")
+        long recoverSeconds = 120;
+
+        @Option(
+                names = "--late",
+                paramLabel = "MS",
+                description = "An answer that takes longer counts as late; 1000 unless given.")
+        long lateMillis = 1000;
+
+        @Option(
+                names = "--load",
+                paramLabel = "ADDRESS",
+                description = "If no validator uses the cluster yet: act as the node at this [[validator]] address, and"
+                        + " request twenty signatures per second. Needs --chain-id.")
+        String address;
+
+        @Option(names = "--chain-id", paramLabel = "ID", description = "The chain that --load requests signatures for.")
+        String chainId;
+
+        @Mixin
+        ThrowAwayKeyOption throwAway;
+
+        @Option(names = "--yes", description = "Start without asking.")
+        boolean yes;
+
+        @Option(
+                names = "--report",
+                paramLabel = "FILE",
+                description = "Report file, as JSON; raftkms-drill-TIME.json in the current directory unless given.")
+        Path reportFile;
+
+        @Mixin
+        ResultOption result;
+
+        LiveDrill(Environment environment) {
+            super(environment);
+        }
+
+        /** Checks the shared options, and returns the file for the report. */
+        final Path prepare(Instant now) {
+            require(
+                    recoverSeconds >= 1 && recoverSeconds <= MOST_RECOVER_SECONDS,
+                    "--recover-within is 1 to " + MOST_RECOVER_SECONDS);
+            require(lateMillis >= 1, "--late is 1 or more");
+            Path file = environment.path(
+                    reportFile == null ? Path.of("raftkms-drill-" + IN_NAME.format(now) + ".json") : reportFile);
+            requireWritable(file);
+            return file;
+        }
+
+        /** Checked before the drill, so that its report is not lost afterwards. */
+        private static void requireWritable(Path file) {
+            if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                throw new CommandException(MessageCode.FILE_EXISTS, "the report, " + file + ", already exists.");
+            }
+            Path directory = file.getParent();
+            if (!Files.isWritable(directory)) {
+                throw new CommandException(
+                        MessageCode.FILE_NOT_WRITTEN,
+                        "the report, " + file + ": " + directory + " cannot be written to");
+            }
+        }
+
+        /** The validator node of {@code --load}; null if the cluster has one. */
+        SimulatedValidator node() {
+            if (address == null) {
+                return null;
+            }
+            require(chainId != null, "--load needs --chain-id");
+            throwAway.requireGivenOrTerminal();
+            NodeSettings settings = NodeSettings.defaults("drill", listenAddress("--load", address), chainId);
+            return new SimulatedValidator(settings, Observer.none(), environment.random(), environment.clock());
+        }
+
+        final FailoverDrill drill(LocalMembers members, FailoverKind kind) {
+            return new FailoverDrill(
+                    members,
+                    new FailoverDrill.Settings(kind, Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis)),
+                    err());
+        }
+
+        /** @param load null if the cluster has a validator node */
+        static void requireVotes(DrillLoad load, FailoverDrill drill) {
+            if (load == null && drill.signedLastMinute() == 0) {
+                throw new CommandException(
+                        MessageCode.DRILL_REFUSED,
+                        "no vote was signed in the last minute, so no gap could be measured",
+                        "start the validator node; or, with a throw-away key, let the drill request signatures: --load"
+                                + " tcp://HOST:PORT --chain-id ID");
+            }
+        }
+
+        /** Says what will happen, and asks for confirmation unless an option gives it. */
+        final void confirm(ClusterReport before, LocalMembers members, String... plan) {
+            say("Cluster " + before.clusterId() + ", " + before.members().size() + " members, " + before.leader()
+                    + " leads; on this host: " + String.join(", ", members.names()) + ".");
+            List.of(plan).forEach(this::say);
+            if (!yes) {
+                new TerminalQuestion(MessageCode.DRILL_NOT_CONFIRMED, "--yes")
+                        .require("drill", "Type \"drill\" to begin: ", "\"drill\"");
+            }
+        }
+
+        /** Starts the drill's own validator node, if it has one. */
+        final void begin(DrillLoad load, LocalMembers members, FailoverDrill drill)
+                throws IOException, InterruptedException {
+            if (load == null) {
+                return;
+            }
+            awaitSigners(List.of(load.node), List.of(address));
+            byte[] publicKey = load.node.publicKey().bytes().toByteArray();
+            throwAway.confirm(
+                    "The drill requests every height from the high-water mark on, on chain " + chainId + ".",
+                    publicKey);
+            long height = members.ledger().map(LedgerReport::keys).orElse(List.of()).stream()
+                    .filter(one -> one.chainId().equals(chainId))
+                    .mapToLong(one -> one.mark().height() + 1)
+                    .max()
+                    .orElseThrow(() ->
+                            new CommandException(MessageCode.DRILL_REFUSED, "no key is enrolled on chain " + chainId));
+            load.start(height);
+            if (!drill.awaitSigned(LOAD_SIGNED, LOAD_START)) {
+                throw new CommandException(
+                        MessageCode.DRILL_REFUSED,
+                        "the drill's own load got no " + LOAD_SIGNED + " signatures within " + LOAD_START.toSeconds()
+                                + " s");
+            }
+        }
+
+        static void write(Path file, Object report) {
+            try {
+                Files.write(file, AdminJson.bytes(report), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+            } catch (IOException e) {
+                throw new CommandException(
+                        MessageCode.FILE_NOT_WRITTEN,
+                        "the report, " + file + ": " + Text.reason(e) + "\n" + AdminJson.text(report),
+                        e);
+            }
+        }
+    }
+
+    /** {@code raftkms drill failover}. */
+    @Command(
+            name = "failover",
+            description = {
+                "Take leadership from the leader of a live cluster, round by round, and measure the effect on validator"
+                        + " nodes.",
+                "Shows the plan and asks first. Starts only if every member is running and ready, waits for that after"
+                        + " every round, and stops at the first round without recovery.",
+                "If the leader is to be killed and is on another host, the drill shows the command to run there, and waits"
+                        + " for it."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "every round recovered and no vote was late",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the report file already exists, or cannot be written",
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED
+                        + "refused: a member is down or not ready, nobody asks for votes, or nobody confirmed it",
+                ExitHelp.FOUND + "every round recovered, but votes were late, unanswered or lost",
+                ExitHelp.NO_LEADER + "a round did not recover, or nobody ran the command for the leader's host"
+            })
+    static final class DrillFailoverCommand extends LiveDrill {
+        private static final int MOST_ROUNDS = 1000;
+
+        @Option(
+                names = "--kind",
+                paramLabel = "KIND",
+                description =
+                        "transfer, step-down or kill; transfer unless given. kill ends the leader's process, and its"
+                                + " supervisor must start it again.")
+        private String kindWord = FailoverKind.TRANSFER.toString();
+
+        @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds; 3 unless given.")
+        private int rounds = 3;
+
+        DrillFailoverCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            require(rounds >= 1 && rounds <= MOST_ROUNDS, "--rounds is 1 to " + MOST_ROUNDS);
+            FailoverKind kind = FailoverKind.named(kindWord)
+                    .orElseThrow(() -> usage("--kind is one of " + FailoverKind.words() + ", not " + kindWord));
+            Instant now = environment.clock().instant();
+            Path file = prepare(now);
+            Configuration configuration = config.configuration();
+            SimulatedValidator node = node();
+            try (LocalMembers members = new LocalMembers(configuration);
+                    DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
+                FailoverDrill drill = drill(members, kind);
+                ClusterReport before = drill.requireReady();
+                requireVotes(load, drill);
+                confirm(
+                        before,
+                        members,
+                        "Will " + rounds + " times " + kind.meaning() + ".",
+                        "Between rounds it waits up to " + recoverSeconds + " s for every member; the report goes to "
+                                + file + ".");
+                begin(load, members, drill);
+                DrillReport report = run(drill, before, kind, now, load);
+                write(file, report);
+                result.print(report, out -> {
+                    report.print(out);
+                    out.println("report: " + file);
+                });
+                return exitCode(report);
+            }
+        }
+
+        private DrillReport run(
+                FailoverDrill drill, ClusterReport before, FailoverKind kind, Instant now, DrillLoad load)
+                throws InterruptedException {
+            List<DrillReport.Round> done = new ArrayList<>();
+            String toDo = null;
+            for (int number = 1; number <= rounds && toDo == null; number++) {
+                try {
+                    DrillReport.Round round = drill.round(number);
+                    done.add(round);
+                    toDo = round.recoveredMs() == null ? drill.advice() : null;
+                } catch (CommandException failed) {
+                    if (done.isEmpty()) {
+                        throw failed;
+                    }
+                    toDo = failed.failures().get(0).detail();
+                }
+            }
+            DrillReport.Load seen = load == null ? null : load.stop();
+            boolean good = done.stream().allMatch(DrillReport.Round::passed)
+                    && (seen == null || seen.lost() == 0 && seen.longestMs() <= lateMillis);
+            return new DrillReport(
+                    "raftkms-drill/1",
+                    now.toString(),
+                    before.clusterId(),
+                    before.members().stream().map(ClusterReport.Member::name).toList(),
+                    kind.toString(),
+                    rounds,
+                    lateMillis,
+                    done,
+                    seen,
+                    toDo != null ? DrillReport.NOT_RECOVERED : good ? DrillReport.HELD : DrillReport.LATE,
+                    toDo);
+        }
+
+        private int exitCode(DrillReport report) {
+            if (report.verdict().equals(DrillReport.NOT_RECOVERED)) {
+                throw new CommandException(
+                        MessageCode.DRILL_NOT_RECOVERED,
+                        "after " + report.rounds().size() + " of " + rounds
+                                + " rounds the cluster had not recovered within " + recoverSeconds + " s",
+                        report.toDo());
+            }
+            return (report.verdict().equals(DrillReport.HELD) ? ExitCode.OK : ExitCode.FOUND).code();
+        }
+    }
+
+    /** {@code raftkms drill site}. */
+    @Command(
+            name = "site",
+            description = {
+                "Take all members of a site away for a time, and measure the effect on validator nodes. The members go"
+                        + " silent, as if their cables were pulled, and come back by their own timer, even if this command ends.",
+                "Run it on a member with the key in another site. Shows the plan and asks first. Starts only if every"
+                        + " member is running and ready, and a majority with the key remains."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "votes were signed without the site, and none was late",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the report file already exists, or cannot be written",
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED
+                        + "refused: a member is down or not ready, no majority with the key would remain, another drill runs, nobody"
+                        + " asks for votes, or nobody confirmed it",
+                ExitHelp.FOUND + "the site is back, but votes were late, or none was signed without it",
+                ExitHelp.NO_LEADER + "the cluster was not whole again in time"
+            })
+    static final class DrillSiteCommand extends LiveDrill {
+        @Parameters(paramLabel = "SITE", description = "The site, as its members name it in [[cluster.member]].")
+        private String site;
+
+        @Option(
+                names = "--for",
+                required = true,
+                paramLabel = "SECONDS",
+                description = "How long the site stays silent: 5 to 600.")
+        private long seconds;
+
+        DrillSiteCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws IOException, InterruptedException {
+            require(
+                    seconds >= SiteDrills.FEWEST_SECONDS && seconds <= SiteDrills.MOST_SECONDS,
+                    "--for is " + SiteDrills.FEWEST_SECONDS + " to " + SiteDrills.MOST_SECONDS);
+            Instant now = environment.clock().instant();
+            Path file = prepare(now);
+            Configuration configuration = config.configuration();
+            SimulatedValidator node = node();
+            try (LocalMembers members = new LocalMembers(configuration);
+                    DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
+                ClusterReport before = members.status()
+                        .orElseThrow(
+                                () -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
+                SiteDrill drill = new SiteDrill(members, before, site, this::say);
+                FailoverDrill checks = drill(members, FailoverKind.TRANSFER);
+                checks.requireEveryMemberReady();
+                requireVotes(load, checks);
+                confirm(
+                        before,
+                        members,
+                        "Will silence site " + site + " for " + seconds + " s: " + String.join(", ", drill.away())
+                                + ". If another member fails meanwhile, signing may stop until then.",
+                        "Afterwards it waits up to " + recoverSeconds + " s for every member; the report goes to "
+                                + file + ".");
+                begin(load, members, checks);
+                Outage outage = drill.run(
+                        Duration.ofSeconds(seconds), Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis));
+                DrillReport.Load seen = load == null ? null : load.stop();
+                String verdict = outage.verdict(lateMillis);
+                boolean loadWasLate = seen != null && (seen.lost() > 0 || seen.longestMs() > lateMillis);
+                SiteReport report = new SiteReport(
+                        "raftkms-drill-site/1",
+                        now.toString(),
+                        before.clusterId(),
+                        site,
+                        drill.away(),
+                        seconds,
+                        lateMillis,
+                        outage,
+                        seen,
+                        loadWasLate && verdict.equals(DrillReport.HELD) ? DrillReport.LATE : verdict,
+                        switch (verdict) {
+                            case DrillReport.NOT_RECOVERED -> checks.advice();
+                            case SiteReport.STOPPED ->
+                                "see whether the members of the other sites reach the validator node; if the"
+                                        + " node asks rarely or waits long for a silent signer, drill with a longer --for";
+                            default -> null;
+                        });
+                write(file, report);
+                result.print(report, out -> {
+                    report.print(out);
+                    out.println("report: " + file);
+                });
+                if (verdict.equals(DrillReport.NOT_RECOVERED)) {
+                    throw new CommandException(
+                            MessageCode.DRILL_NOT_RECOVERED,
+                            recoverSeconds + " s after the silence of site " + site + " the cluster had not recovered",
+                            report.toDo());
+                }
+                return (report.verdict().equals(DrillReport.HELD) ? ExitCode.OK : ExitCode.FOUND).code();
+            }
+        }
+    }
+
+    /** Requests signatures as a validator node, for drills on clusters that no validator uses yet. */
+    static final class DrillLoad implements AutoCloseable {
+        private static final double SIGNATURES_PER_SECOND = 20;
+
+        private final SimulatedValidator node;
+        private final ChainDriver driver;
+        private final String chainId;
+        private final CompletableFuture<ChainReport> report = new CompletableFuture<>();
+        private long firstHeight;
+
+        DrillLoad(SimulatedValidator node, String chainId, Clock clock) {
+            this.node = node;
+            this.chainId = chainId;
+            this.driver =
+                    new ChainDriver(node, ChainDriver.Pace.perSecond(SIGNATURES_PER_SECOND), ByteString.EMPTY, clock);
+        }
+
+        /** Asks for signatures from this height on, until stopped. */
+        void start(long height) {
+            firstHeight = height;
+            DaemonThreads.start("drill load", this::run);
+        }
+
+        private void run() {
+            try {
+                report.complete(driver.run(firstHeight, Long.MAX_VALUE - firstHeight, height -> {}));
+            } catch (InterruptedException | RuntimeException failed) {
+                report.completeExceptionally(failed);
+            }
+        }
+
+        /** Stops after the current height. */
+        DrillReport.Load stop() throws InterruptedException {
+            driver.stop();
+            try {
+                ChainReport run = report.get();
+                return new DrillReport.Load(
+                        chainId,
+                        firstHeight,
+                        run.signed(),
+                        run.lost().size(),
+                        run.latency(1).toMillis());
+            } catch (ExecutionException defect) {
+                throw new IllegalStateException(defect.getCause());
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            driver.stop();
+            node.close();
+        }
+    }
+
+    /**
+     * The result of a drill. The JSON form is stable: fields may be added, but never changed or removed.
+     *
+     * @param schema always {@code raftkms-drill/1}
+     * @param startedAt RFC 3339
+     * @param kind transfer, step-down or kill
+     * @param lateMs answers that took longer than this count as late
+     * @param load what the drill's own validator node measured; null if the operator's validator nodes were the load
+     * @param verdict {@code held}, {@code late} (votes were late, unanswered or lost) or {@code not recovered}
+     * @param toDo what the operator should do now, null if nothing
+     */
+    public record DrillReport(
+            String schema,
+            String startedAt,
+            String clusterId,
+            List<String> members,
+            String kind,
+            int roundsAsked,
+            long lateMs,
+            List<Round> rounds,
+            Load load,
+            String verdict,
+            String toDo) {
+        static final String HELD = "held";
+        static final String LATE = "late";
+        static final String NOT_RECOVERED = "not recovered";
+
+        /**
+         * One round.
+         *
+         * @param from the leader before the round
+         * @param to the leader after the round, null if none was seen
+         * @param byHand whether a person took leadership away, because the leader was on another host
+         * @param leaderAfterMs time until a new leader was seen, as precise as the drill's polling; null if none was seen
+         * @param gapMs longest time without a signature during the round
+         * @param usualPauseMs longest time without a signature in the minute before; {@code gapMs} includes such pauses of
+         *     the chain
+         * @param longestAnswerMs longest time from a complete request to its signature during the round
+         * @param late number of answers that took longer than the limit
+         * @param unanswered number of requests that got no answer on their link; the node asks again
+         * @param recoveredMs time until every member was ready and a vote was signed; null if that took longer than allowed
+         */
+        public record Round(
+                int round,
+                String from,
+                String to,
+                boolean byHand,
+                Long leaderAfterMs,
+                long gapMs,
+                long usualPauseMs,
+                long longestAnswerMs,
+                long late,
+                long unanswered,
+                Long recoveredMs) {
+            /** Whether no vote was late, unanswered or lost. */
+            boolean passed() {
+                return recoveredMs != null && late == 0 && unanswered == 0;
+            }
+        }
+
+        /**
+         * What the drill's own validator node measured.
+         *
+         * @param lost requests without a signature after all tries of the node
+         * @param longestMs longest time from a request's first try to its signature
+         */
+        public record Load(String chainId, long firstHeight, int signed, int lost, long longestMs) {
+            String line() {
+                return "own load: " + signed + " signed, " + lost + " lost, longest " + longestMs + " ms";
+            }
+        }
+
+        void print(PrintWriter out) {
+            Table table = new Table(
+                    "%5s  %-20s %9s %7s %8s %10s %5s %10s %10s",
+                    "ROUND",
+                    "LEADER",
+                    "LEADER MS",
+                    "GAP MS",
+                    "USUAL MS",
+                    "ANSWER MS",
+                    "LATE",
+                    "UNANSWERED",
+                    "READY MS");
+            for (Round round : rounds) {
+                table.row(
+                        round.round(),
+                        round.from() + " -> " + (round.to() == null ? "?" : round.to()),
+                        round.leaderAfterMs(),
+                        round.gapMs(),
+                        round.usualPauseMs(),
+                        round.longestAnswerMs(),
+                        round.late(),
+                        round.unanswered(),
+                        round.recoveredMs());
+            }
+            table.print(out);
+            if (load != null) {
+                out.println(load.line());
+            }
+            out.println(
+                    switch (verdict) {
+                        case HELD -> "HELD: every round recovered, and no vote was late.";
+                        case LATE ->
+                            "LATE: every round recovered, but votes took longer than " + lateMs
+                                    + " ms, or needed another try.";
+                        default -> "NOT RECOVERED: the drill ended at this round.";
+                    });
+            if (toDo != null) {
+                out.println("To do: " + toDo);
+            }
+        }
+    }
+}

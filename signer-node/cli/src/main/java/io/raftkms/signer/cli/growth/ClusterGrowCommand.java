@@ -1,0 +1,309 @@
+package io.raftkms.signer.cli.growth;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
+import io.raftkms.signer.cli.init.MemberArgument;
+import io.raftkms.signer.cli.init.MemberPlans;
+import io.raftkms.signer.cli.init.NewClusterReport;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms cluster grow}: decision 0057. */
+@Command(
+        name = "grow",
+        description = {
+            "Expand a single member to a cluster of three or more. Run it on that member's host. It creates the homes"
+                    + " of a new cluster with the member's keys, chains and validator nodes, seals every key on the old"
+                    + " member, and writes the sealed state for the new cluster. Then it prints the remaining steps.",
+            "If it is interrupted, run it again with the same arguments: nothing but time is lost. No key is handed"
+                    + " over before it is sealed here."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the homes are created and every key is sealed; with --prepare, the homes are created",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.FILE + "a file exists or cannot be written",
+            ExitHelp.KEY + "a key cannot sign now",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "refused, or sealing the keys was not confirmed",
+            ExitHelp.NO_LEADER + "no leader within 10 s, or the outcome is unknown: run it again"
+        })
+public final class ClusterGrowCommand extends BaseCommand {
+    private static final int MIN_MEMBERS = 3;
+    private static final int MAX_MEMBERS = 9;
+    private static final Pattern OTHER_ADDRESS = Pattern.compile("(.+)=((?:tcp|unix)://.+)");
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = MemberArgument.FORM,
+            description = "A member of the new cluster, as for `cluster init`: three or more, an odd number.")
+    private List<String> members;
+
+    @Option(
+            names = "--validator",
+            paramLabel = "OLD=NEW",
+            description = "A validator node that the new members reach at another address than the old member does; OLD"
+                    + " is the address in the old member's configuration.")
+    private List<String> validators = List.of();
+
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "DIR",
+            description = "Directory for the homes; use the same one for every run.")
+    private Path out;
+
+    @Option(
+            names = "--prepare",
+            description = "Only create the homes, so that you can copy them while the old member keeps signing; then"
+                    + " run the command without --prepare.")
+    private boolean prepare;
+
+    @Option(
+            names = "--never-used-elsewhere",
+            description = "Also move a key that was already sealed; confirms that no other signer ever had it.")
+    private boolean neverUsedElsewhere;
+
+    @Option(names = "--yes", description = "Seal the keys without asking.")
+    private boolean yes;
+
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
+    ClusterGrowCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        require(
+                members.size() >= MIN_MEMBERS && members.size() <= MAX_MEMBERS && members.size() % 2 == 1,
+                "--member is given for each member of the new cluster: 3, 5, 7 or 9 of them, not " + members.size());
+        List<MemberPlan> plans = MemberPlans.of(members, this);
+        Configuration configuration = config.configuration();
+        if (!configuration.shareFiles().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.GROWTH_REFUSED,
+                    configuration.file()
+                            + " has a share of a threshold key, and a share is never copied to other members",
+                    "to give this cluster more members: raftkms cluster add");
+        }
+        GrowthHomes homes = new GrowthHomes(environment, configuration, plans, newAddresses());
+        Path directory = environment.path(out);
+        Handover handover = new Handover(directory);
+        Optional<Growth> before = Growth.in(directory);
+        before.ifPresent(growth -> growth.requireMembers(directory, plans));
+        Optional<HandoverKeys> done = before.isPresent() ? done(handover) : Optional.empty();
+        done.ifPresent(keys -> requireUnchangedSinceHandover(configuration, directory, before.get(), keys));
+        done.ifPresent(keys -> keys.requireFresh(environment.clock().instant()));
+        GrowReport report = done.isPresent()
+                ? new GrowReport(before.get(), directory, done)
+                : advance(configuration, directory, homes, before, handover);
+        result.print(report.json(), report::print);
+        return ExitCode.OK.code();
+    }
+
+    /** Maps old addresses of validator nodes to new ones, both in the form of the configuration. */
+    private Map<String, String> newAddresses() {
+        Map<String, String> addresses = new LinkedHashMap<>();
+        for (String text : validators) {
+            Matcher matcher = OTHER_ADDRESS.matcher(text);
+            require(
+                    matcher.matches() && !text.contains("\""),
+                    "--validator " + text + " is not OLD=NEW, NEW as " + ValidatorAddress.FORM);
+            require(
+                    ValidatorAddress.parse(matcher.group(2), Path.of("/")).isPresent(),
+                    "--validator: " + matcher.group(2) + " " + ValidatorSettings.addressRefusal(matcher.group(2)));
+            addresses.put(matcher.group(1), matcher.group(2));
+        }
+        return addresses;
+    }
+
+    private static Optional<HandoverKeys> done(Handover handover) {
+        try {
+            return handover.handedOver();
+        } catch (IOException | IllegalArgumentException e) {
+            throw new CommandException(
+                    MessageCode.GROWTH_OTHER_DIRECTORY,
+                    "the record of the handed-over keys cannot be read: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** Checks this with the old member if it still runs, as it does until the operator has read the next steps. */
+    private void requireUnchangedSinceHandover(
+            Configuration configuration, Path directory, Growth growth, HandoverKeys keys) {
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            ClusterReport old = connection.status();
+            growth.requireMadeFor(directory, old.clusterId(), name(old));
+            new GrowthSeal(connection, new Handover(directory)).requireStillSealed(keys);
+        } catch (CommandException e) {
+            if (e.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+                throw e;
+            }
+        }
+    }
+
+    private GrowReport advance(
+            Configuration configuration,
+            Path directory,
+            GrowthHomes homes,
+            Optional<Growth> before,
+            Handover handover) {
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            ClusterReport old = connection.awaitLeader();
+            requireAlone(old);
+            Growth planned = before.orElseGet(() -> homes.plan(old));
+            planned.requireMadeFor(directory, old.clusterId(), name(old));
+            GrowthSeal seal = new GrowthSeal(connection, handover);
+            List<KeyReport> keys = seal.keysToMove(planned, old, neverUsedElsewhere);
+            if (prepare) {
+                Growth growth = before.orElseGet(() -> homes.write(planned, directory));
+                return new GrowReport(growth, directory, Optional.empty());
+            }
+            announce(old, keys, directory);
+            if (!yes) {
+                new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes")
+                        .require(old.clusterId(), "Type the old cluster's id to continue: ", "the cluster's id");
+            }
+            Growth growth = before.orElseGet(() -> homes.write(planned, directory));
+            return new GrowReport(growth, directory, Optional.of(seal.run(growth.clusterId(), keys)));
+        }
+    }
+
+    private static void requireAlone(ClusterReport old) {
+        if (old.members().size() != 1) {
+            throw new CommandException(
+                    MessageCode.GROWTH_REFUSED,
+                    "cluster " + old.clusterId() + " has " + old.members().size()
+                            + " members: to add another one, use `raftkms cluster add`");
+        }
+        if (old.members().get(0).facts() == null) {
+            throw new CommandException(MessageCode.GROWTH_REFUSED, "the member does not report its keys");
+        }
+    }
+
+    private static String name(ClusterReport old) {
+        ClusterReport.Member self = old.members().get(0);
+        return self.name() + "#" + self.nonce();
+    }
+
+    private void announce(ClusterReport old, List<KeyReport> keys, Path directory) {
+        say("Member " + old.self() + " of cluster " + old.clusterId() + " signs with:");
+        keys.forEach(key -> say("  " + key.chainId() + "  " + key.address() + "  last at " + Text.mark(key.mark())
+                + (key.state().equals("sealed") ? ", sealed" : "")));
+        say("This command");
+        say("  1. creates the homes of the new members in " + directory + ", with these keys, unless they exist;");
+        say("  2. seals each key: member " + old.self() + " can never sign with it again;");
+        say("  3. writes the sealed state there, from which the new cluster continues.");
+        say("From step 2 until the new cluster has imported that state, nothing is signed.");
+    }
+
+    /**
+     * What is done, and what is left to do, host by host.
+     *
+     * @param directory where the homes are
+     * @param sealed empty as long as the old member still signs
+     */
+    private record GrowReport(Growth growth, Path directory, Optional<HandoverKeys> sealed) {
+        /**
+         * What {@code --json} prints.
+         *
+         * @param keys null until the keys are sealed
+         * @param next command lines for the new cluster's leader, in this order; null until the keys are sealed
+         */
+        record Json(
+                NewClusterReport.Json homes, List<String> keysElsewhere, List<Handover.Key> keys, List<String> next) {}
+
+        private NewClusterReport homes() {
+            return new NewClusterReport(growth.plan(), directory, growth.caFingerprint(), true, Optional.empty());
+        }
+
+        Json json() {
+            return new Json(
+                    homes().json(),
+                    growth.keysElsewhere(),
+                    sealed.map(HandoverKeys::keys).orElse(null),
+                    sealed.map(GrowReport::lines).orElse(null));
+        }
+
+        void print(PrintWriter out) {
+            homes().printHomes(out);
+            growth.keysElsewhere()
+                    .forEach(path -> out.println("Also copy to every new host, to the same path: the key " + path));
+            out.println();
+            String name = growth.fromMember().substring(0, growth.fromMember().indexOf('#'));
+            if (sealed.isEmpty()) {
+                out.println(
+                        "Member " + name + " keeps signing. Copy the homes as above, but do not start any new member"
+                                + " yet. Then run the same command without --prepare: it seals the keys and prints the next"
+                                + " steps.");
+                return;
+            }
+            sealed.get()
+                    .keys()
+                    .forEach(key -> out.println("Sealed: chain " + key.chainId() + ", key " + key.publicKey() + " at "
+                            + Text.mark(key.mark())));
+            out.println("Member " + name
+                    + " no longer signs. Nothing is signed until the new cluster has the state. Remaining steps:");
+            out.println("  1. Stop the old member for good, here: systemctl disable --now raftkms. It holds the"
+                    + " validator node's connection. Never start it again.");
+            out.println("  2. Copy the homes as above, and start each new member: raftkms start -c HOME/raftkms.toml");
+            out.println("  3. Copy " + Text.shellWord(directory.resolve("state")) + " to one of the new members."
+                    + " Never give it to another signer.");
+            out.println("  4. On that member, within a day, in the directory that holds the copy:");
+            lines(sealed.get()).forEach(line -> out.println("       " + line));
+            out.println("  5. raftkms cluster status -c HOME/raftkms.toml says READY.");
+            out.println("  6. Shred what no new member uses: the old member's home, unless a new raftkms.toml names"
+                    + " keys in it, and on this host " + Text.shellWord(directory)
+                    + " except for its ca and for homes that"
+                    + " stay here.");
+        }
+
+        /** The import commands, in the order of the keys in the ledger. */
+        private static List<String> lines(HandoverKeys all) {
+            List<String> chains = all.keys().stream().map(Handover.Key::chainId).toList();
+            return all.keys().stream()
+                    .map(key -> {
+                        boolean one = Collections.frequency(chains, key.chainId()) == 1;
+                        String arguments = " -c HOME/raftkms.toml --chain-id " + Text.shellWord(key.chainId())
+                                + (one ? "" : " --public-key " + key.publicKey());
+                        return key.file() == null
+                                ? "raftkms state init" + arguments + " --new-chain"
+                                : "raftkms state import" + arguments + " --old-signer-stopped "
+                                        + Text.shellWord(Path.of(key.file()));
+                    })
+                    .toList();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/**
+ * {@code raftkms cluster grow}: from one member to three, with the records that are kept until the new cluster has the
+ * keys of the old one.
+ */
+package io.raftkms.signer.cli.growth;

@@ -1,0 +1,89 @@
+package io.raftkms.signer.cli.home;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
+import io.raftkms.signer.cli.home.RelayHome.RelayPlan;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Describes a cluster whose homes are to be made.
+ *
+ * @param validators addresses of the validator nodes, in the form of the configuration
+ * @param allowEven whether the number of members may be even
+ * @param relay name of the relay that dials the validator nodes; empty if the members dial them
+ */
+public record ClusterPlan(
+        String clusterId,
+        String chainId,
+        List<MemberPlan> members,
+        List<String> validators,
+        boolean allowEven,
+        Duration caValidity,
+        Duration memberValidity,
+        Optional<String> relay) {
+    /** A cluster whose members dial the validator nodes. */
+    public ClusterPlan(
+            String clusterId,
+            String chainId,
+            List<MemberPlan> members,
+            List<String> validators,
+            boolean allowEven,
+            Duration caValidity,
+            Duration memberValidity) {
+        this(clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, Optional.empty());
+    }
+
+    public ClusterPlan {
+        members = List.copyOf(members);
+        validators = List.copyOf(validators);
+    }
+
+    /** The validator nodes that the members themselves dial. */
+    List<String> directLinks() {
+        return relay.isPresent() ? List.of() : validators;
+    }
+
+    public Optional<RelayPlan> relayPlan() {
+        return relay.map(name -> new RelayPlan(
+                name,
+                members.stream()
+                        .filter(one -> !one.id().isWitness())
+                        .map(one -> new SocketAddressText(one.host(), one.peerPort()))
+                        .toList(),
+                validators.stream()
+                        .map(address -> new RelayHome.Node(chainId, address))
+                        .toList(),
+                memberValidity));
+    }
+
+    /** Path of the chain's key in every home. */
+    public String keyPath() {
+        return HomeLayout.consensusKey(chainId);
+    }
+
+    /** Path of the member's share of that key in every home, if it is a threshold key. */
+    public String sharePath() {
+        return HomeLayout.share(chainId);
+    }
+
+    /** The members that are no witnesses. */
+    public List<MemberPlan> withKeys() {
+        return members.stream().filter(member -> !member.id().isWitness()).toList();
+    }
+
+    /** The site of each member that has one. */
+    Map<MemberId, String> sites() {
+        Map<MemberId, String> sites = new HashMap<>();
+        members.forEach(member -> member.site().ifPresent(site -> sites.put(member.id(), site)));
+        return sites;
+    }
+
+    MemberPlan firstWithKeys() {
+        return withKeys().get(0);
+    }
+}

@@ -1,0 +1,80 @@
+package io.raftkms.signer.cli.home;
+
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+
+/**
+ * The scripts that bring a new cluster to its hosts over SSH and upgrade it there (docs/hosts.md). They are the same for
+ * every cluster, and read all that differs from {@code hosts.txt}. Their names have a dot, which no member's name has.
+ */
+public final class HostScripts {
+    /** Moves the homes to their hosts and starts the members. */
+    public static final String INSTALL = "install.sh";
+
+    /** Upgrades one host after the other. */
+    public static final String UPGRADE = "upgrade.sh";
+
+    private static final String HOSTS = "hosts.txt";
+    private static final List<String> COMMANDS = List.of(INSTALL, UPGRADE);
+    private static final List<String> PARTS = List.of("common.sh", "on-host.sh");
+
+    private HostScripts() {}
+
+    /** Whether the scripts can serve this cluster: every member has a host of its own, and none is this machine's loopback. */
+    public static boolean fit(ClusterPlan plan) {
+        List<String> hosts = plan.members().stream().map(MemberPlan::host).toList();
+        return hosts.stream().noneMatch(SocketAddressText::isLoopback)
+                && hosts.stream().distinct().count() == hosts.size();
+    }
+
+    /**
+     * Writes the scripts and {@code hosts.txt} beside the homes, or nothing if they do not {@link #fit}.
+     *
+     * @param fingerprint of the CA's certificate, which each host compares with the one in its home
+     * @throws java.nio.file.FileAlreadyExistsException if one of the files exists
+     */
+    public static void write(ClusterPlan plan, String fingerprint, Path directory) throws IOException {
+        if (!fit(plan)) {
+            return;
+        }
+        NewFiles.writeSecret(directory.resolve(HOSTS), hosts(plan, fingerprint));
+        for (String part : PARTS) {
+            NewFiles.writeSecret(directory.resolve(part), resource(part));
+        }
+        for (String command : COMMANDS) {
+            NewFiles.writeSecret(directory.resolve(command), resource(command));
+            Files.setPosixFilePermissions(directory.resolve(command), PosixFilePermissions.fromString("rwx------"));
+        }
+    }
+
+    private static byte[] hosts(ClusterPlan plan, String fingerprint) {
+        StringBuilder text = new StringBuilder("""
+                # Where install.sh and upgrade.sh find the cluster. Edit it when members come and go.
+                #   member NAME HOST     HOST as you would give it to ssh: an address, user@address, or a name in ~/.ssh/config
+                #   relay HOST           a validator node's host; the option --relay adds this line
+                """);
+        text.append("cluster ").append(plan.clusterId()).append('\n');
+        text.append("ca ").append(fingerprint).append('\n');
+        for (MemberPlan member : plan.members()) {
+            text.append("member " + member.id().name() + " " + member.host() + "\n");
+        }
+        return text.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static byte[] resource(String name) throws IOException {
+        try (InputStream in = HostScripts.class.getResourceAsStream("hosts/" + name)) {
+            if (in == null) {
+                throw new FileNotFoundException("this build of raftkms lacks " + name);
+            }
+            return in.readAllBytes();
+        }
+    }
+}

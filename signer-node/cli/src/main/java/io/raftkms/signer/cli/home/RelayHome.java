@@ -1,0 +1,86 @@
+package io.raftkms.signer.cli.home;
+
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.cli.home.NewFiles.StagedDirectory;
+import io.raftkms.signer.config.RelayConfiguration;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Writes the home of a relay, or new TLS files for one: everything, or nothing. A relay's home has no consensus key. */
+public final class RelayHome {
+    private RelayHome() {}
+
+    /**
+     * Describes a relay whose home is to be made.
+     *
+     * @param members peer ports
+     * @param validity of its certificate
+     */
+    public record RelayPlan(String name, List<SocketAddressText> members, List<Node> nodes, Duration validity) {
+        public List<String> chains() {
+            return nodes.stream().map(Node::chainId).distinct().toList();
+        }
+    }
+
+    /** @param address the node's {@code priv_validator_laddr}, in the form of the configuration */
+    public record Node(String chainId, String address) {}
+
+    /** @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty */
+    public static void write(AuthorityDirectory authority, RelayPlan plan, SecureRandom random, Path directory)
+            throws IOException {
+        try (StagedDirectory staged = new StagedDirectory(directory, random)) {
+            write(authority.authority(), authority.bundlePem(), plan, random, staged.path());
+            JoiningHome.writeRevoked(staged.path(), authority.certificateFile());
+            staged.publish();
+        }
+    }
+
+    /** @param authorities PEM of all CA certificates that the relay trusts */
+    static void write(
+            CertificateAuthority authority, String authorities, RelayPlan plan, SecureRandom random, Path home)
+            throws IOException {
+        StringBuilder toml = new StringBuilder("# raftkms, relay " + plan.name() + ". docs/relay.md explains it.\n\n");
+        toml.append("[relay]\n# Peer ports of members. The relay learns of the others from these.\n")
+                .append(plan.members().stream()
+                        .map(member -> "\"" + member + "\"")
+                        .collect(Collectors.joining(", ", "members = [", "]\n")));
+        plan.nodes().forEach(node -> NewConfiguration.appendValidator(toml, node.chainId(), node.address()));
+        NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));
+        NewFiles.writeReadable(home.resolve(RelayConfiguration.FILE_NAME), toml.toString());
+        HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);
+        writeTls(home, authorities, authority.issueRelay(plan.name(), plan.chains(), plan.validity()));
+    }
+
+    /**
+     * Writes a directory that has only {@code tls/}, with a new key and certificate.
+     *
+     * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
+     */
+    public static RelayIdentity renew(
+            AuthorityDirectory authority,
+            String name,
+            List<String> chains,
+            Duration validity,
+            SecureRandom random,
+            Path directory)
+            throws IOException {
+        Credential renewed = authority.authority().issueRelay(name, chains, validity);
+        try (StagedDirectory staged = new StagedDirectory(directory, random)) {
+            writeTls(staged.path(), authority.bundlePem(), renewed);
+            staged.publish();
+        }
+        return RelayIdentity.of(renewed.certificate()).orElseThrow();
+    }
+
+    private static void writeTls(Path home, String authorities, Credential relay) throws IOException {
+        NewFiles.createDirectory(home.resolve(HomeLayout.TLS));
+        NewFiles.writeReadable(home.resolve(RelayConfiguration.CA), authorities);
+        NewFiles.writeReadable(home.resolve(RelayConfiguration.CERTIFICATE), relay.certificatePem());
+        NewFiles.writeKey(home.resolve(RelayConfiguration.CERTIFICATE_KEY), relay.keyPem());
+    }
+}

@@ -1,0 +1,228 @@
+package io.raftkms.signer.cli.init;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.noise.PeerId;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.HomeLayout;
+import io.raftkms.signer.cli.home.KnownNetwork;
+import io.raftkms.signer.cli.home.NoiseIdentities;
+import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
+import io.raftkms.signer.cli.home.SingleMemberHome;
+import io.raftkms.signer.config.ClusterSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.service.member.ReusedKey;
+import io.raftkms.signer.service.origin.SignedHeights;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms init HOME}. */
+@Command(
+        name = "init",
+        description = {
+            "Create the home of a single member, as tmkms init does.",
+            "A home that has a tmkms.toml or raftkms.toml keeps it: identity, data directory and TLS material are added"
+                    + " beside it. Nothing is overwritten. For three or more members use \"raftkms cluster init\"."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the home is complete",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "the configuration in the home has errors",
+            ExitHelp.FILE + "a file already exists, or cannot be written",
+            ExitHelp.KEY + "the consensus key is also the connection identity",
+            ExitHelp.REFUSED + "the home belongs to a member of a cluster"
+        })
+public final class InitCommand extends BaseCommand {
+    private static final String MEMBER_NAME = "a";
+    private static final String DATA_LOST =
+            "if data/ is on a volume that is not mounted, mount it and start the member. If"
+                    + " it is lost: docs/disaster-recovery.md, \"A single member lost its data\"";
+
+    @Option(
+            names = {"-n", "--networks"},
+            split = ",",
+            paramLabel = "NETWORKS",
+            description = "For a new home, comma separated: cosmoshub (default), irishub, sentinelhub, osmosis, core.")
+    private List<String> networkNames = List.of();
+
+    @Parameters(paramLabel = "HOME", description = "The home's directory.")
+    private Path given;
+
+    @Mixin
+    private ResultOption result;
+
+    InitCommand(Environment environment) {
+        super(environment);
+    }
+
+    /**
+     * What {@code --json} prints.
+     *
+     * @param peerIds of the home's identity keys, under which a node on {@code noise://} admits the member
+     * @param noise what each such node of the configuration needs
+     */
+    record Result(
+            String home,
+            String configuration,
+            String clusterId,
+            String member,
+            List<String> written,
+            List<String> peerIds,
+            List<Admission> noise) {}
+
+    @Override
+    public Integer call() {
+        List<KnownNetwork> networks = networks();
+        Path home = environment.path(given);
+        Path identity = home.resolve(HomeLayout.DATA).resolve("identity.json");
+        if (Files.exists(identity)) {
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS, identity + " already exists: the home was initialized before.");
+        }
+        Optional<Configuration> existing =
+                ConfigurationLocation.inHome(home).map(file -> ConfigurationOption.read(environment, file));
+        existing.ifPresent(InitCommand::requireNoCluster);
+        List.of(HomeLayout.CA, HomeLayout.CERTIFICATE, HomeLayout.CERTIFICATE_KEY)
+                .forEach(file -> requireNeverAMember(home.resolve(file)));
+        byte[] suffix = new byte[4];
+        environment.random().nextBytes(suffix);
+        String clusterId = ClusterSettings.PREFIX_OF_ONE + HexFormat.of().formatHex(suffix);
+        MemberId id = MemberPlans.newId(MEMBER_NAME, environment.random());
+        Configuration configuration = existing.orElseGet(() -> ConfigurationOption.valid(
+                        home.resolve(HomeLayout.CONFIGURATION),
+                        SingleMemberHome.configuration(home, clusterId, id, networks))
+                .configuration());
+        requireOwnIdentities(configuration);
+        List<Path> written = write(home, clusterId, id, networks, existing.isPresent());
+        Path file = existing.map(Configuration::file).orElse(home.resolve(HomeLayout.CONFIGURATION));
+        Result made = new Result(
+                home.toString(),
+                file.toString(),
+                clusterId,
+                id.name(),
+                written.stream().map(Path::toString).toList(),
+                configuration.identityFiles().stream()
+                        .flatMap(key -> NoiseIdentities.peerId(key).stream())
+                        .map(PeerId::toString)
+                        .toList(),
+                NoiseIdentities.admissions(configuration));
+        boolean signed = hasSigned(home);
+        result.print(made, out -> print(made, existing.isEmpty(), signed, out));
+        return ExitCode.OK.code();
+    }
+
+    private List<KnownNetwork> networks() {
+        if (networkNames.isEmpty()) {
+            return List.of(KnownNetwork.COSMOSHUB);
+        }
+        return networkNames.stream()
+                .map(name -> KnownNetwork.named(name)
+                        .orElseThrow(() -> usage("-n: no network " + name + "; there are "
+                                + String.join(", ", KnownNetwork.names()) + Text.meant(name, KnownNetwork.names()))))
+                .distinct()
+                .toList();
+    }
+
+    private static void requireNoCluster(Configuration configuration) {
+        configuration.cluster().ifPresent(cluster -> {
+            String detail = configuration.file() + " is that of member "
+                    + cluster.self().id().name() + " of cluster " + cluster.id() + ".";
+            throw cluster.members().size() == 1
+                    ? new CommandException(MessageCode.HOME_OF_A_MEMBER, detail, DATA_LOST)
+                    : new CommandException(MessageCode.HOME_OF_A_MEMBER, detail);
+        });
+    }
+
+    /** The home has no identity. If it has a member's certificate, it had one. */
+    private static void requireNeverAMember(Path file) {
+        if (Files.exists(file)) {
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS,
+                    file
+                            + " already exists, but the identity that was made with it is gone: this member lost its data.",
+                    DATA_LOST);
+        }
+    }
+
+    /** Checked for a new home, too: it may contain key files already. */
+    private static void requireOwnIdentities(Configuration configuration) {
+        SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
+        List<Failure> reused = ReusedKey.in(configuration, secrets, new SoftsignKeyFile(secrets)).stream()
+                .map(ReusedKey::failure)
+                .toList();
+        if (!reused.isEmpty()) {
+            throw new CommandException(reused);
+        }
+    }
+
+    private List<Path> write(
+            Path home, String clusterId, MemberId id, List<KnownNetwork> networks, boolean configured) {
+        SingleMemberHome writer = new SingleMemberHome(environment.clock(), environment.random());
+        try {
+            return configured
+                    ? writer.addMembership(home, clusterId, id)
+                    : writer.writeNew(home, clusterId, id, networks);
+        } catch (FileAlreadyExistsException e) {
+            throw new CommandException(MessageCode.FILE_EXISTS, e.getMessage() + " already exists.", e);
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN, "writing " + home + " failed: " + Text.reason(e), e);
+        }
+    }
+
+    /** A file that cannot be read counts, too. */
+    private static boolean hasSigned(Path home) {
+        try {
+            return !SignedHeights.in(home).keys().isEmpty();
+        } catch (IOException e) {
+            return true;
+        }
+    }
+
+    private static void print(Result made, boolean newConfiguration, boolean signed, PrintWriter out) {
+        Path file = Path.of(made.configuration());
+        made.written().forEach(path -> out.println("Written: " + path));
+        if (!newConfiguration) {
+            out.println("Kept:    " + file);
+        }
+        if (made.noise().isEmpty()) {
+            made.peerIds().forEach(id -> out.println("Peer id: " + id + " (only a node on noise:// needs it)"));
+        }
+        made.noise().forEach(admission -> out.println(admission.text()));
+        out.println("Next:");
+        if (newConfiguration) {
+            out.println("  edit " + file + ": addr of each [[validator]]");
+            out.println("  import the key: raftkms softsign import priv_validator_key.json "
+                    + Text.shellWord(file.resolveSibling("secrets")) + "/CHAIN-ID-consensus.key");
+        }
+        out.println("  raftkms config check " + Text.shellWord(file));
+        out.println("  raftkms start -c " + Text.shellWord(file));
+        out.println(
+                signed
+                        ? "  A member has signed in this home before. Never import an old state file; once the"
+                                + " member runs, raftkms cluster status names the command that enrols the key"
+                        : "  then enrol the key: raftkms state import or state init, see their --help");
+    }
+}

@@ -1,0 +1,237 @@
+package io.raftkms.signer.cli.init;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.ImportedKey;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.ClusterHomes;
+import io.raftkms.signer.cli.home.ClusterPlan;
+import io.raftkms.signer.cli.home.HostScripts;
+import io.raftkms.signer.cli.home.RelayHome.RelayPlan;
+import io.raftkms.signer.cli.init.ThresholdOptions.SharedKey;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.origin.HomeOrigin;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of commands that make a cluster, and the homes that follow from them. */
+public abstract class NewClusterCommand extends BaseCommand {
+    /** For an operator whose other voters are all witnesses. */
+    public static final String ONE_WITH_KEY =
+            "Only one member has the key: if it fails, nothing is signed until it is back.";
+
+    private static final int MAX_MEMBERS = 9;
+
+    @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain to sign on.")
+    private String chainId;
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = MemberArgument.FORM,
+            description =
+                    "A member, its advertised host, and its ports: RAFT is 26670, PEER is RAFT+1 unless given. BIND"
+                            + " is the address to bind to where it differs from HOST. SITE names its data center, for drills. A witness votes, but gets no key and no link.")
+    private List<String> members;
+
+    @Option(
+            names = "--validator",
+            required = true,
+            paramLabel = "ADDRESS",
+            description = "A validator node's priv_validator_laddr, as the members reach it: " + ValidatorAddress.FORM
+                    + ". If repeated, the nodes belong to one validator with one key.")
+    private List<String> validators;
+
+    @Option(
+            names = "--relay",
+            paramLabel = "NAME",
+            description = "Also make the home of a relay of this name, for the validator node's host. Then only the"
+                    + " relay dials --validator, usually tcp://127.0.0.1:26658.")
+    private String relay;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description =
+                    "Key to import into every home but those of witnesses: priv_validator_key.json, or a softsign key file of tmkms.")
+    private Path key;
+
+    @Mixin
+    private ThresholdOptions threshold;
+
+    @Option(
+            names = "--allow-even",
+            description = "Allow an even number of members. Two tolerate no more failures than one, and four no more"
+                    + " than three.")
+    private boolean allowEven;
+
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "DIR",
+            description = "Output directory; must be new or empty.")
+    private Path out;
+
+    @Option(
+            names = "--ca-days",
+            paramLabel = "DAYS",
+            defaultValue = "3650",
+            description = "Validity of the CA: ${DEFAULT-VALUE} days.")
+    private int caDays;
+
+    @Option(
+            names = "--certificate-days",
+            paramLabel = "DAYS",
+            defaultValue = "730",
+            description = "Validity of the members' certificates: ${DEFAULT-VALUE} days.")
+    private int certificateDays;
+
+    @Mixin
+    protected ResultOption result;
+
+    public NewClusterCommand(Environment environment) {
+        super(environment);
+    }
+
+    /** The cluster that the options describe, with a new cluster id; fails if they contradict each other. */
+    public final ClusterPlan plan() {
+        requireChainId(this, chainId);
+        requireValidators(this, validators);
+        require(members.size() <= MAX_MEMBERS, "a cluster has at most " + MAX_MEMBERS + " members");
+        require(
+                certificateDays >= 1 && certificateDays <= caDays && caDays <= 36_500,
+                "--certificate-days is at least 1 and at most --ca-days, and that at most 36500");
+        if (members.size() % 2 == 0 && !allowEven) {
+            throw new CommandException(MessageCode.EVEN_CLUSTER, evenNumber(members.size()));
+        }
+        if (relay != null) {
+            require(
+                    RelayIdentity.NAME.matcher(relay).matches(),
+                    "--relay is 1-32 lower-case letters, digits and hyphens");
+            NewClusterCommand.requireNoNoise(this, validators);
+            require(members.size() > 1, "--relay needs a cluster of several members");
+            require(
+                    members.stream().noneMatch(member -> member.startsWith(ClusterHomes.RELAY_DIRECTORY + "=")),
+                    "with --relay, no member can have the name " + ClusterHomes.RELAY_DIRECTORY);
+        }
+        byte[] suffix = new byte[4];
+        environment.random().nextBytes(suffix);
+        ClusterPlan plan = new ClusterPlan(
+                chainId + "-" + HexFormat.of().formatHex(suffix),
+                chainId,
+                MemberPlans.of(members, this),
+                validators,
+                allowEven && members.size() % 2 == 0,
+                Duration.ofDays(caDays),
+                Duration.ofDays(certificateDays),
+                Optional.ofNullable(relay));
+        threshold.check(this, plan, key != null);
+        return plan;
+    }
+
+    public static void requireChainId(BaseCommand command, String chainId) {
+        command.require(
+                chainId.matches("[A-Za-z0-9_.-]{1,50}"),
+                "--chain-id is 1-50 letters, digits, hyphens, underscores and dots");
+    }
+
+    public static void requireValidators(BaseCommand command, List<String> validators) {
+        for (String validator : validators) {
+            command.require(
+                    ValidatorAddress.parse(validator, Path.of("/")).isPresent(),
+                    "--validator " + validator + " " + ValidatorSettings.addressRefusal(validator));
+            command.require(
+                    !validator.startsWith("unix://") || validator.startsWith("unix:///"),
+                    "--validator " + validator + " needs an absolute path: unix:///path");
+        }
+        command.require(
+                validators.stream().distinct().count() == validators.size(), "the same --validator is given twice");
+    }
+
+    public static void requireNoNoise(BaseCommand command, List<String> validators) {
+        command.require(
+                validators.stream().noneMatch(address -> address.startsWith(ValidatorAddress.NOISE)),
+                "a relay runs on the node's host and needs no noise://; let the node listen on tcp://127.0.0.1:26658, or on unix://");
+    }
+
+    /** Prints what to do with the new home of a relay. */
+    public static void printRelayHome(PrintWriter out, RelayPlan plan, Path home) {
+        out.println("Relay " + plan.name() + " for the host of the validator node: it dials "
+                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", "))
+                + ", which must be open to that host");
+        out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
+        out.println("  start   there: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
+                + RelayConfiguration.FILE_NAME);
+        out.println("          docs/relay.md has the steps for a service");
+    }
+
+    /** A sentence for an operator who is about to have an even number of members. */
+    public static String evenNumber(int members) {
+        return members == 2
+                ? "2 members tolerate no more failures than 1: if either stops, nothing is signed until it is back."
+                : members + " members tolerate no more failures than " + (members - 1) + ": " + (members / 2 - 1) + ".";
+    }
+
+    /** Where the homes are written. */
+    public final Path directory() {
+        return environment.path(out);
+    }
+
+    /**
+     * Writes all homes, or nothing.
+     *
+     * @param origin where the keys come from, if the cluster takes them over from another one
+     */
+    public final NewClusterReport write(ClusterPlan plan, Optional<HomeOrigin> origin) {
+        try (SecretSeed seed = key == null ? null : consensusKey(environment.path(key))) {
+            ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random());
+            Optional<SecretSeed> given = Optional.ofNullable(seed);
+            Optional<SharedKey> shared = threshold.sharedKey(plan, key != null);
+            String fingerprint = shared.isPresent()
+                    ? homes.writeWithShares(
+                            plan, threshold.files(plan, given, environment.random()), origin, directory())
+                    : homes.write(plan, given, origin, directory());
+            HostScripts.write(plan, fingerprint, directory());
+            return new NewClusterReport(plan, directory(), fingerprint, key != null, shared);
+        } catch (IOException e) {
+            throw Text.notWritten(directory(), e);
+        }
+    }
+
+    /** Reads a consensus key in any form that {@link ImportedKey} accepts. */
+    public static SecretSeed consensusKey(Path file) {
+        byte[] content = {};
+        try (InputStream in = Files.newInputStream(file)) {
+            content = in.readNBytes(FileKind.CONSENSUS_KEY.maxBytes() + 1);
+            return ImportedKey.parse(content, false);
+        } catch (FileFormatException e) {
+            throw new CommandException(List.of(KeyFaultException.of(file, e).failure()));
+        } catch (IOException e) {
+            throw Text.notRead(file, e);
+        } finally {
+            Arrays.fill(content, (byte) 0);
+        }
+    }
+}

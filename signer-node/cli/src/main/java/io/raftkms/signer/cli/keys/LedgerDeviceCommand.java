@@ -1,0 +1,94 @@
+package io.raftkms.signer.cli.keys;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.config.KeySettings.LedgerSettings;
+import io.raftkms.signer.devices.ledger.LedgerDevice;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import java.time.Duration;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code ledger}, the parent of its subcommand, which has the name that it has in tmkms. */
+@Command(
+        name = "ledger",
+        description = "Prepares the Ledger of [[providers.ledgertm]].",
+        subcommands = LedgerDeviceCommand.LedgerInitCommand.class)
+public final class LedgerDeviceCommand extends CommandGroup {
+
+    /** {@code ledger init}. */
+    @Command(
+            name = "init",
+            description = {
+                "Shows a height on the Ledger and waits until somebody accepts it with the buttons.",
+                "The validator app then signs nothing below it. Stop the member first."
+            })
+    static final class LedgerInitCommand extends BaseCommand {
+        /** Somebody has to walk to the Ledger. */
+        private static final Duration PATIENCE = Duration.ofMinutes(5);
+
+        @Mixin
+        private ConfigurationOption configuration;
+
+        @Mixin
+        private ResultOption result;
+
+        @Option(
+                names = {"-H", "--height"},
+                paramLabel = "HEIGHT",
+                required = true,
+                description = "The height that the validator has reached.")
+        private long height;
+
+        @Option(
+                names = {"-r", "--round"},
+                paramLabel = "ROUND",
+                defaultValue = "0",
+                description = "The round: ${DEFAULT-VALUE}.")
+        private int round;
+
+        /** What {@code --json} prints. */
+        record Result(long height, int round) {}
+
+        LedgerInitCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            if (height < 1 || round < 0) {
+                throw usage("a height is 1 or more, a round 0 or more");
+            }
+            LedgerSettings settings = settings();
+            try (LedgerDevice device = new LedgerDevice(settings, PATIENCE)) {
+                device.open();
+                device.confirmStartHeight(height, round);
+            } catch (KeyUnusableException e) {
+                throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, e.getMessage());
+            }
+            result.print(
+                    new Result(height, round),
+                    text -> text.println("the Ledger signs nothing below height " + height + ", round " + round));
+            return 0;
+        }
+
+        private LedgerSettings settings() {
+            List<LedgerSettings> keys = configuration.keys(LedgerSettings.class);
+            if (keys.size() != 1) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_MISSING_KEY,
+                        "the configuration has " + (keys.isEmpty() ? "no" : "several") + " [[providers.ledgertm]]",
+                        "Name a file with -c that has the one that you mean; docs/keys.md has an example.");
+            }
+            return keys.get(0);
+        }
+    }
+}

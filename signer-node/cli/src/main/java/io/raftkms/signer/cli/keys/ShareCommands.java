@@ -1,0 +1,462 @@
+package io.raftkms.signer.cli.keys;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.ExpandedKey;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.HorcruxShardFile;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.files.ShareLock;
+import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.protocol.threshold.Shares.Combined;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.home.NewFiles;
+import io.raftkms.signer.cli.keys.SoftsignCommand.KeyOutput;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * What {@code softsign} does with the shares of a threshold key, away from any running member: it splits a key, brings a
+ * share into a home, and puts the key together again.
+ */
+final class ShareCommands {
+    static final String THRESHOLDS = "--threshold is 2 to " + KeyShare.HIGHEST_INDEX;
+
+    /** For reading a shard where its threshold plays no part. */
+    private static final int ANY_THRESHOLD = 2;
+
+    private ShareCommands() {}
+
+    /** What a file has. */
+    enum Content {
+        SHARE,
+        SHARD,
+        /** A whole key, or something that the reader of whole keys describes in its error. */
+        OTHER;
+
+        static Content of(Path file) {
+            try {
+                return SecretFile.ofThisProcess()
+                        .readUnchecked(
+                                file,
+                                FileKind.CONSENSUS_KEY,
+                                bytes -> ShareFile.isShareFile(bytes)
+                                        ? SHARE
+                                        : HorcruxShardFile.isShard(bytes) ? SHARD : OTHER);
+            } catch (KeyFaultException reportedByTheReader) {
+                return OTHER;
+            }
+        }
+    }
+
+    static boolean isThreshold(int threshold) {
+        return threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX;
+    }
+
+    /** {@code softsign split --threshold T --shares N IN DIR}. */
+    @Command(
+            name = "split",
+            description = {
+                "Splits an Ed25519 key into a share file for each member: DIR/share-1.json and so on. Run it on a machine"
+                        + " that is offline.",
+                "Shares of two splits never fit together, even those of one key."
+            })
+    static final class SplitCommand extends BaseCommand {
+        @Option(
+                names = "--threshold",
+                required = true,
+                paramLabel = "T",
+                description = "How many shares sign together.")
+        private int threshold;
+
+        @Option(
+                names = "--shares",
+                required = true,
+                paramLabel = "N",
+                description = "How many shares to make: one for each member that is no witness.")
+        private int count;
+
+        @Mixin
+        private NewShares shares;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(index = "0", paramLabel = "IN", description = "The key, in any form that `softsign import` reads.")
+        private Path in;
+
+        @Parameters(index = "1", paramLabel = "DIR", description = "Output directory; must be new or empty.")
+        private Path directory;
+
+        SplitCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            require(count >= 2 && count <= KeyShare.HIGHEST_INDEX, "--shares is 2 to " + KeyShare.HIGHEST_INDEX);
+            require(threshold >= 2 && threshold <= count, "--threshold is at least 2, and at most --shares");
+            Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
+            try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
+                write(shares.split(key, threshold, count, environment.random()));
+                output.print(
+                        "split " + in + " into " + count + " shares in " + directory + ", of which any " + threshold
+                                + " sign; give each member one. They protect nothing while the key file, or this"
+                                + " directory, is within reach: keep the key offline, and shred the directory",
+                        directory,
+                        key.publicKey());
+            }
+            exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the key"));
+            return 0;
+        }
+
+        private void write(List<ShareFile> files) throws KeyFaultException {
+            try {
+                NewFiles.writeShares(directory, files, environment.random());
+            } catch (FileAlreadyExistsException e) {
+                throw new KeyFaultException(
+                        MessageCode.FILE_EXISTS, directory + " exists and is not an empty directory");
+            } catch (IOException e) {
+                throw new KeyFaultException(
+                        MessageCode.FILE_NOT_WRITTEN, directory + " cannot be written: " + e.getMessage());
+            }
+        }
+    }
+
+    /** {@code softsign empty-share --threshold T --public-key KEY PATH}. */
+    @Command(
+            name = "empty-share",
+            description = "Makes a share file without a share, for a member that gets its share from the others by"
+                    + " `cluster shares repair`.")
+    static final class EmptyShareCommand extends BaseCommand {
+        @Option(
+                names = "--threshold",
+                required = true,
+                paramLabel = "T",
+                description = "How many shares sign together.")
+        private int threshold;
+
+        @Option(
+                names = "--public-key",
+                required = true,
+                paramLabel = "KEY",
+                description =
+                        "The key's public key, in hexadecimal or base64; `softsign show` prints it from any share.")
+        private String publicKey;
+
+        @Mixin
+        private NewShares shares;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(paramLabel = "PATH", description = "The file to create; it must not exist.")
+        private Path path;
+
+        EmptyShareCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            require(isThreshold(threshold), THRESHOLDS);
+            ShareFile file = shares.file(shares.publicKey(publicKey), threshold, List.of(), environment.random());
+            ShareKeyFile.create(SecretFile.ofThisProcess(), path, file);
+            output.print("wrote a share file without a share to " + path, path, file);
+            return 0;
+        }
+    }
+
+    /** The share file at this path, unopened; one that is not encrypted is checked for damage. */
+    static ShareFile shareFile(Path file) throws KeyFaultException {
+        return SecretFile.ofThisProcess().readUnchecked(file, FileKind.KEY_SHARE, bytes -> {
+            ShareFile content = ShareFile.parse(bytes);
+            if (content.salt().isEmpty()) {
+                content.shares(Optional.empty());
+            }
+            return content;
+        });
+    }
+
+    /** A shard of Horcrux, for its key and index. */
+    static KeyShare shard(Path file) throws KeyFaultException {
+        return shard(file, ANY_THRESHOLD);
+    }
+
+    private static KeyShare shard(Path file, int threshold) throws KeyFaultException {
+        return SecretFile.ofThisProcess()
+                .readUnchecked(file, FileKind.HORCRUX_SHARD, bytes -> HorcruxShardFile.parse(bytes, threshold));
+    }
+
+    /** Opens a share file; asks on the terminal for a passphrase that is in no file. */
+    static ShareKeyFile open(Path file, Optional<Path> passphraseFile) throws KeyFaultException {
+        SecretFile secrets = SecretFile.ofThisProcess();
+        return ShareKeyFile.open(secrets, file, Passphrases.storedOrTyped(secrets), passphraseFile);
+    }
+
+    /** Writes the same shares into a new file, with another lock or none; returns what was written. */
+    static ShareFile copy(ShareKeyFile in, Path out, Optional<ShareLock> lock, SecureRandom random)
+            throws KeyFaultException {
+        ShareFile file = ShareFile.of(in.publicKey(), in.threshold(), in.shares(), lock, random);
+        ShareKeyFile.create(SecretFile.ofThisProcess(), out, file);
+        return file;
+    }
+
+    /**
+     * Writes a shard of Horcrux as a share file, or copies a share file. The target must not exist, or be a file without a
+     * share for the same key and threshold, as {@code cluster init --public-key} leaves it.
+     *
+     * @param threshold is present for a shard
+     * @return what was written
+     */
+    static ShareFile importShare(Path in, Path out, Optional<Integer> threshold, NewShares options, SecureRandom random)
+            throws KeyFaultException {
+        ShareFile file;
+        if (Content.of(in) == Content.SHARD) {
+            KeyShare shard = shard(in, threshold.orElseThrow());
+            file = options.file(shard.publicKey(), shard.threshold(), List.of(shard), random);
+        } else {
+            file = shareFile(in);
+            if (threshold.isPresent() && threshold.get() != file.threshold()) {
+                throw new KeyFaultException(
+                        MessageCode.FILE_NOT_WRITTEN,
+                        in + " has the threshold " + file.threshold() + ", not " + threshold.get(),
+                        "Only a new split changes the threshold.");
+            }
+            if (options.encrypted()) {
+                file = options.file(
+                        file.publicKey(),
+                        file.threshold(),
+                        open(in, Optional.empty()).shares(),
+                        random);
+            }
+        }
+        if (Content.of(out) == Content.SHARE && shareFile(out).index() == 0) {
+            fill(out, file, in);
+        } else {
+            ShareKeyFile.create(SecretFile.ofThisProcess(), out, file);
+        }
+        return file;
+    }
+
+    private static void fill(Path out, ShareFile file, Path in) throws KeyFaultException {
+        ShareFile empty = shareFile(out);
+        if (!empty.publicKey().equals(file.publicKey()) || empty.threshold() != file.threshold()) {
+            throw new KeyFaultException(
+                    MessageCode.FILE_EXISTS,
+                    out + " waits for a share of " + described(empty) + ", but " + in + " would be one of "
+                            + described(file),
+                    "Take the shard of this chain, and the threshold of Horcrux' config.yaml.");
+        }
+        if (empty.salt().isPresent() && file.salt().isEmpty()) {
+            throw new KeyFaultException(
+                    MessageCode.KEY_PASSPHRASE_MISSING,
+                    out + " is encrypted, and the share would not be",
+                    "Add --encrypt or --passphrase-file.");
+        }
+        try {
+            ShareKeyFile.replace(out, file);
+        } catch (IOException e) {
+            throw new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, out + " cannot be written: " + e.getMessage());
+        }
+    }
+
+    private static String described(ShareFile file) {
+        return "key " + ConsensusAddress.of(file.publicKey()) + " with threshold " + file.threshold();
+    }
+
+    /** {@code softsign combine --out FILE SHARE...}. */
+    @Command(
+            name = "combine",
+            description = {
+                "Puts a key together again from as many shares as its threshold, or from shards of Horcrux. Run it on a"
+                        + " machine that is offline.",
+                "Before another signer gets the key, seal it in the cluster with raftkms state export --final."
+            })
+    static final class CombineCommand extends BaseCommand {
+        /** The forms that the key may get. */
+        enum Form {
+            JSON,
+            BASE64,
+            EXPANDED;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        /** A file, and its shares: one, or several generations if a refresh was not finished. */
+        private record Given(Path file, List<KeyShare> shares) {
+            KeyShare newest() {
+                return shares.get(0);
+            }
+        }
+
+        @Option(
+                names = {"-f", "--format"},
+                defaultValue = "json",
+                description = {
+                    "Form of the key: ${DEFAULT-VALUE}, a priv_validator_key.json; base64, a softsign key file; or expanded,"
+                            + " which only tmkms reads.",
+                    "Shares that come from Horcrux give only the expanded form."
+                })
+        private Form format;
+
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "FILE",
+                description = "The file to create, with mode 0600; it must not exist.")
+        private Path out;
+
+        @Option(
+                names = "--passphrase-file",
+                paramLabel = "FILE",
+                description = "The file with the passphrase of the encrypted shares (default: asks for each).")
+        private Path passphraseFile;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files, or shards of Horcrux.")
+        private List<Path> files;
+
+        CombineCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            List<Given> given = new ArrayList<>();
+            for (Path file : files) {
+                given.add(read(file, given));
+            }
+            KeyShare first = given.get(0).newest();
+            Combined key = combine(given);
+            byte[] content = {};
+            try {
+                content = encode(key);
+                SecretFile.ofThisProcess().create(out, content);
+            } finally {
+                Arrays.fill(content, (byte) 0);
+                Arrays.fill(key.scalar(), (byte) 0);
+                key.seed().ifPresent(seed -> Arrays.fill(seed, (byte) 0));
+            }
+            output.print(
+                    "combined " + given.size() + " shares into " + out
+                            + (format == Form.EXPANDED
+                                    ? ", which tmkms reads with key_format = \"base64\", but neither a validator node nor"
+                                            + " Horcrux nor raftkms"
+                                    : "")
+                            + "; two signers with one key can sign twice, so let another signer use it only after raftkms"
+                            + " state export --final, and with the state file from there",
+                    out,
+                    first.publicKey());
+            return 0;
+        }
+
+        private Given read(Path file, List<Given> before) throws KeyFaultException {
+            List<KeyShare> shares = Content.of(file) == Content.SHARD
+                    ? List.of(shard(file))
+                    : open(file, Optional.ofNullable(passphraseFile)).shares();
+            if (shares.isEmpty()) {
+                throw refusal(file + " has no share: its member waited for a repair");
+            }
+            ConsensusPublicKey key = shares.get(0).publicKey();
+            for (Given other : before) {
+                if (!other.newest().publicKey().equals(key)) {
+                    throw refusal(file + " is a share of key " + ConsensusAddress.of(key) + ", and " + other.file()
+                            + " one of key "
+                            + ConsensusAddress.of(other.newest().publicKey()));
+                }
+                if (other.newest().index() == shares.get(0).index()) {
+                    throw refusal(other.file() + " and " + file + " are both share "
+                            + other.newest().index());
+                }
+            }
+            return new Given(file, shares);
+        }
+
+        /** Tries each generation that all files have. */
+        private static Combined combine(List<Given> given) {
+            int threshold = given.stream()
+                    .mapToInt(one -> one.newest().threshold())
+                    .max()
+                    .orElseThrow();
+            for (KeyShare candidate : given.get(0).shares()) {
+                List<KeyShare> same = given.stream()
+                        .flatMap(one -> one.shares().stream()
+                                .filter(share -> share.generation() == candidate.generation())
+                                .limit(1))
+                        .toList();
+                Optional<Combined> key = same.size() == given.size() ? Shares.combine(same) : Optional.empty();
+                if (key.isPresent()) {
+                    return key.get();
+                }
+            }
+            if (given.size() < threshold) {
+                throw refusal("the key needs at least " + threshold + " shares, not " + given.size());
+            }
+            boolean oneGeneration = given.stream()
+                    .allMatch(one ->
+                            one.newest().generation() == given.get(0).newest().generation());
+            throw refusal(
+                    oneGeneration
+                            ? "these shares do not give their key: they are of different splits, or too few shards of Horcrux"
+                            : "a refresh lies between these shares: "
+                                    + given.stream()
+                                            .map(one -> one.file() + " is of generation "
+                                                    + one.newest().generation())
+                                            .collect(Collectors.joining(", ")));
+        }
+
+        private byte[] encode(Combined key) {
+            if (format == Form.EXPANDED) {
+                return ExpandedKey.encode(key.scalar())
+                        .orElseThrow(
+                                () -> refusal("this key was not made from a seed, and tmkms would read another one"));
+            }
+            byte[] bytes = key.seed()
+                    .orElseThrow(() -> new CommandException(
+                            MessageCode.SHARES_NOT_COMBINED,
+                            "these shares give the key's scalar, but not the seed that an ordinary key file has: Horcrux"
+                                    + " does not keep it. Nothing was written",
+                            "use your backup of priv_validator_key.json. Without one, -f expanded writes a key that tmkms"
+                                    + " reads, but neither a validator node nor Horcrux nor raftkms"));
+            try (SecretSeed seed = SecretSeed.copyOf(bytes)) {
+                return format == Form.JSON ? new PrivValidatorKeyFile(seed).encode() : SoftsignKey.encode(seed);
+            }
+        }
+
+        private static CommandException refusal(String why) {
+            return new CommandException(MessageCode.SHARES_NOT_COMBINED, why);
+        }
+    }
+}

@@ -1,0 +1,558 @@
+package io.raftkms.signer.cli.keys;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.Bech32;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.PublicKeyText;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.files.ShareLock;
+import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.keys.ShareCommands.Content;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.PassphrasePrompt;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Optional;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code softsign}, the parent of its subcommands. They throw {@link io.raftkms.signer.signing.keys.KeyFaultException} if
+ * something is wrong with a key or file, and picocli's {@link CommandLine.ParameterException} for wrong arguments.
+ */
+@Command(
+        name = "softsign",
+        description =
+                "Makes, imports, exports, encrypts, splits and shows consensus keys in files. No key is ever overwritten.",
+        subcommands = {
+            SoftsignCommand.KeygenCommand.class,
+            SoftsignCommand.ImportCommand.class,
+            SoftsignCommand.ExportCommand.class,
+            SoftsignCommand.EncryptCommand.class,
+            SoftsignCommand.DecryptCommand.class,
+            SoftsignCommand.ShowCommand.class,
+            ShareCommands.SplitCommand.class,
+            ShareCommands.EmptyShareCommand.class,
+            ShareCommands.CombineCommand.class,
+            TimingCommand.class
+        })
+public final class SoftsignCommand extends CommandGroup {
+    /** Key files as this process may read them; asks on the terminal for passphrases that are in no file. */
+    static SoftsignKeyFile files() {
+        SecretFile secrets = SecretFile.ofThisProcess();
+        return new SoftsignKeyFile(secrets, Passphrases.storedOrTyped(secrets));
+    }
+
+    /** A mistyped passphrase would lock the key for ever. */
+    static Passphrase typedTwice(PassphrasePrompt prompt, Object locked) throws KeyFaultException {
+        Passphrase first = typed(prompt, "New passphrase of " + locked);
+        boolean same = false;
+        try (Passphrase second = typed(prompt, "The same again")) {
+            same = first.sameAs(second);
+        } finally {
+            if (!same) {
+                first.destroy();
+            }
+        }
+        if (!same) {
+            throw new KeyFaultException(
+                    MessageCode.KEY_PASSPHRASE_WRONG,
+                    "the two passphrases differ; nothing was written",
+                    "Type it again.");
+        }
+        return first;
+    }
+
+    private static Passphrase typed(PassphrasePrompt prompt, String question) throws KeyFaultException {
+        return prompt.ask(question)
+                .orElseThrow(() -> new KeyFaultException(
+                        MessageCode.KEY_PASSPHRASE_MISSING,
+                        "no passphrase was typed",
+                        "Run the command on a terminal, or name a file with --passphrase-file."));
+    }
+
+    /** {@code softsign keygen [-t consensus] PATH}. */
+    @Command(
+            name = "keygen",
+            description = {
+                "Makes a new key in a file of mode 0600: base64 of an Ed25519 seed, or a priv_validator_key.json with a"
+                        + " key of another type.",
+                "Use it as a consensus key, or as the connection identity (secret_key in [[validator]]), never as both."
+            })
+    public static final class KeygenCommand extends BaseCommand {
+        /** The kinds of key that tmkms can make. */
+        enum Use {
+            CONSENSUS,
+            ACCOUNT;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        @Option(
+                names = {"-t", "--type"},
+                defaultValue = "consensus",
+                description = "Type of key. Only ${DEFAULT-VALUE} keys are supported; account keys sign transactions.")
+        private Use type;
+
+        @Option(
+                names = "--algorithm",
+                defaultValue = "ed25519",
+                description =
+                        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). All but ed25519 are only for chains whose"
+                                + " validators may have such keys.")
+        private KeyType algorithm;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(paramLabel = "PATH", description = "The file to create; it must not exist.")
+        private Path path;
+
+        KeygenCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            if (type == Use.ACCOUNT) {
+                throw new KeyFaultException(
+                        MessageCode.KEY_TYPE_UNSUPPORTED,
+                        "account keys sign transactions, which raftkms does not do; it makes consensus keys only");
+            }
+            output.requireUsablePrefix();
+            try (SecretSeed seed = SecretSeed.random(algorithm, environment.random())) {
+                files().create(path, seed);
+                output.print("wrote a new key to " + path + KeyOutput.format(seed.type()), path, seed.publicKey());
+            }
+            return 0;
+        }
+    }
+
+    /** {@code softsign import [-f json] IN OUT}. */
+    @Command(
+            name = "import",
+            description = {
+                "Copies the validator's key out of a priv_validator_key.json into a softsign file of mode 0600.",
+                "If IN is a shard of Horcrux or a share file, OUT becomes a share file. It may then exist as a file without a"
+                        + " share, for the same key."
+            })
+    public static final class ImportCommand extends BaseCommand {
+        /** The forms that IN may have. */
+        enum Form {
+            JSON,
+            HEX;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        @Option(
+                names = {"-f", "--format"},
+                defaultValue = "json",
+                description = {
+                    "Form of IN: ${DEFAULT-VALUE}, a priv_validator_key.json. The value of its private key alone, in base64 or"
+                            + " hexadecimal digits, and a softsign key file are recognized, too.",
+                    "hex also takes 64 hexadecimal digits, which are a private key or a public one: compare the address that"
+                            + " is printed with the validator's."
+                })
+        private Form format;
+
+        @Option(
+                names = "--threshold",
+                paramLabel = "T",
+                description = "For a shard of Horcrux: how many shards sign together, as in its config.yaml.")
+        private Integer threshold;
+
+        @Mixin
+        private NewShares shares;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(index = "0", paramLabel = "IN", description = "The file that has the key.")
+        private Path in;
+
+        @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
+        private Path out;
+
+        ImportCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
+            Content content = Content.of(in);
+            if (content != Content.OTHER) {
+                importShare(content);
+                exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the share"));
+                return 0;
+            }
+            try (SecretSeed seed = files().readToImport(in, format == Form.HEX)) {
+                require(
+                        threshold == null && !shares.encrypted(),
+                        in + " has a whole key, and --threshold, --encrypt and --passphrase-file are for a share; see"
+                                + " softsign split and softsign encrypt");
+                files().create(out, seed);
+                output.print(
+                        "imported " + in + " into " + out + KeyOutput.format(seed.type())
+                                + "; shred the original once every member has its copy",
+                        out,
+                        seed.publicKey());
+            }
+            exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the key"));
+            return 0;
+        }
+
+        private void importShare(Content content) throws KeyFaultException {
+            require(
+                    threshold != null || content != Content.SHARD,
+                    in + " is a shard of Horcrux: give --threshold, as in its config.yaml");
+            require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
+            output.print(
+                    "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"
+                            + " cluster signs",
+                    out,
+                    ShareCommands.importShare(in, out, Optional.ofNullable(threshold), shares, environment.random()));
+        }
+    }
+
+    /** {@code softsign export IN OUT}. */
+    @Command(
+            name = "export",
+            description = {
+                "Copies a key file into a priv_validator_key.json of mode 0600, for a validator node that signs by itself.",
+                "Before the node starts with it, seal the key here with raftkms state export --final, and replace the node's"
+                        + " data/priv_validator_state.json with the file from there."
+            })
+    public static final class ExportCommand extends BaseCommand {
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(index = "0", paramLabel = "IN", description = "The key file, encrypted or not.")
+        private Path in;
+
+        @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
+        private Path out;
+
+        ExportCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            try (SecretSeed seed = files().readAnyForm(in)) {
+                PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed.publicKey(), seed);
+                byte[] content = key.encode();
+                try {
+                    SecretFile.ofThisProcess().create(out, content);
+                } finally {
+                    Arrays.fill(content, (byte) 0);
+                }
+                output.print(
+                        "exported " + in + " into " + out
+                                + "; two signers with one key can sign twice, so let the node sign"
+                                + " only after raftkms state export --final, and with the file from there as its"
+                                + " data/priv_validator_state.json. The file that lies there now is of height 0 or old: with"
+                                + " it, the node signs again what was signed here",
+                        out,
+                        key.publicKey());
+            }
+            return 0;
+        }
+    }
+
+    /** {@code softsign encrypt IN OUT [--passphrase-file FILE]}. */
+    @Command(
+            name = "encrypt",
+            description = {
+                "Copies a key file into an encrypted one of mode 0600, which OpenSSL reads, too; or a share file likewise.",
+                "If IN is encrypted already, OUT gets a new passphrase."
+            })
+    public static final class EncryptCommand extends BaseCommand {
+        private final SecretFile secrets;
+        private final PassphrasePrompt prompt;
+
+        @Option(
+                names = "--passphrase-file",
+                paramLabel = "FILE",
+                description = "The file with the passphrase of OUT (default: asks for it twice).")
+        private Path passphraseFile;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(index = "0", paramLabel = "IN", description = "The key file.")
+        private Path in;
+
+        @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
+        private Path out;
+
+        /** Asks on the terminal of this process. */
+        EncryptCommand(Environment environment) {
+            this(environment, SecretFile.ofThisProcess(), Passphrases::askOnTerminal);
+        }
+
+        EncryptCommand(Environment environment, SecretFile secrets, PassphrasePrompt prompt) {
+            super(environment);
+            this.secrets = secrets;
+            this.prompt = prompt;
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            Passphrases passphrases = Passphrases.storedOrTyped(secrets);
+            SoftsignKeyFile files = new SoftsignKeyFile(secrets, passphrases);
+            String done =
+                    "encrypted " + in + " into " + out + "; shred the original once the member has started with " + out;
+            if (Content.of(in) == Content.SHARE) {
+                ShareKeyFile share = ShareCommands.open(in, Optional.empty());
+                try (Passphrase passphrase = newPassphrase(passphrases)) {
+                    Optional<ShareLock> lock = Optional.of(ShareLock.random(passphrase, environment.random()));
+                    output.print(done, out, ShareCommands.copy(share, out, lock, environment.random()));
+                }
+                return 0;
+            }
+            try (SecretSeed seed = files.readAnyForm(in);
+                    Passphrase passphrase = newPassphrase(passphrases)) {
+                files.createEncrypted(out, seed, passphrase, environment.random());
+                output.print(done, out, seed.publicKey());
+            }
+            return 0;
+        }
+
+        private Passphrase newPassphrase(Passphrases passphrases) throws KeyFaultException {
+            return passphraseFile == null ? typedTwice(prompt, out) : passphrases.read(passphraseFile);
+        }
+    }
+
+    /** {@code softsign decrypt IN OUT [--passphrase-file FILE]}. */
+    @Command(
+            name = "decrypt",
+            description = "Copies an encrypted key file or share file into one of mode 0600 that is not.")
+    public static final class DecryptCommand extends BaseCommand {
+        @Option(
+                names = "--passphrase-file",
+                paramLabel = "FILE",
+                description = "The file with the passphrase of IN (default: asks for it).")
+        private Path passphraseFile;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(index = "0", paramLabel = "IN", description = "The encrypted key file.")
+        private Path in;
+
+        @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
+        private Path out;
+
+        DecryptCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            if (Content.of(in) != Content.OTHER) {
+                ShareKeyFile share = ShareCommands.open(in, Optional.ofNullable(passphraseFile));
+                output.print(
+                        "decrypted " + in + " into " + out,
+                        out,
+                        ShareCommands.copy(share, out, Optional.empty(), environment.random()));
+                return 0;
+            }
+            try (SecretSeed seed = files().readEncrypted(in, Optional.ofNullable(passphraseFile))) {
+                files().create(out, seed);
+                output.print("decrypted " + in + " into " + out, out, seed.publicKey());
+            }
+            return 0;
+        }
+    }
+
+    /** {@code softsign show [-f base64|json] PATH}. */
+    @Command(
+            name = "show",
+            description =
+                    "Shows public key and address of a key file, a share file or a shard of Horcrux; never a secret.")
+    public static final class ShowCommand extends BaseCommand {
+        @Option(
+                names = {"-f", "--format"},
+                description = "Form of the file: ${COMPLETION-CANDIDATES} (default: detected from its content).")
+        private SoftsignFormat format;
+
+        @Mixin
+        private KeyOutput output;
+
+        @Parameters(paramLabel = "PATH", description = "The key file.")
+        private Path path;
+
+        ShowCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            output.requireUsablePrefix();
+            switch (format == null ? Content.of(path) : Content.OTHER) {
+                case SHARE -> output.print("", path, ShareCommands.shareFile(path));
+                case SHARD -> output.printShard(path, ShareCommands.shard(path));
+                case OTHER -> {
+                    try (SecretSeed seed = format == null ? files().readAnyForm(path) : files().read(path, format)) {
+                        output.print("", path, seed.publicKey());
+                    }
+                }
+            }
+            return 0;
+        }
+    }
+
+    /**
+     * The options and output that the softsign commands share. They show the public side of a key, as text or as one JSON
+     * object.
+     */
+    static final class KeyOutput {
+        private static final String SUFFIX = "valcons";
+
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec;
+
+        @Option(
+                names = "--prefix",
+                defaultValue = "cosmos",
+                paramLabel = "PREFIX",
+                description = "The chain's address prefix, as cosmos or osmo (default: ${DEFAULT-VALUE}).")
+        private String prefix;
+
+        @Option(names = "--json", description = "Prints one JSON object.")
+        private boolean json;
+
+        /** Called before anything is written, so that a wrong option does not leave a key behind. */
+        void requireUsablePrefix() {
+            // Any address will do, since all have the same length.
+            ConsensusAddress sample = new ConsensusAddress(ByteString.copyFrom(new byte[20]));
+            try {
+                sample.bech32(addressPrefix());
+            } catch (IllegalArgumentException e) {
+                throw new ParameterException(spec.commandLine(), "--prefix: " + e.getMessage());
+            }
+        }
+
+        /** @param done what the command did, as a line for people; empty if it changed nothing */
+        void print(String done, Path file, ConsensusPublicKey key) {
+            print(done, key, "", asJson(file, key));
+        }
+
+        /** Likewise for a share file. In JSON, {@code share} is 0 if the file has none. */
+        void print(String done, Path file, ShareFile share) {
+            boolean encrypted = share.salt().isPresent();
+            print(
+                    done,
+                    share.publicKey(),
+                    (share.index() == 0 ? "none yet" : share.index()) + ", threshold " + share.threshold()
+                            + (encrypted ? ", encrypted" : ""),
+                    asJson(file, share.publicKey())
+                            .put("share", share.index())
+                            .put("threshold", share.threshold())
+                            .put("encrypted", encrypted));
+        }
+
+        void printShard(Path file, KeyShare shard) {
+            print(
+                    "",
+                    shard.publicKey(),
+                    shard.index() + ", a shard of Horcrux",
+                    asJson(file, shard.publicKey()).put("share", shard.index()));
+        }
+
+        private void print(String done, ConsensusPublicKey key, String share, ObjectNode object) {
+            PrintWriter out = spec.commandLine().getOut();
+            if (json) {
+                out.println(object);
+            } else {
+                if (!done.isEmpty()) {
+                    out.println(done);
+                }
+                ConsensusAddress address = ConsensusAddress.of(key);
+                out.println("type        " + key.type());
+                if (!share.isEmpty()) {
+                    out.println("share       " + share);
+                }
+                out.println("public key  " + PublicKeyText.base64(key) + "  (base64)");
+                out.println("            " + PublicKeyText.hex(key) + "  (hex)");
+                out.println("            " + PublicKeyText.cosmosJson(key));
+                out.println("address     " + address.hex());
+                out.println("            " + address.bech32(addressPrefix()));
+            }
+            out.flush();
+        }
+
+        /** What the configuration needs to read a file with a new key of this type; empty if it needs nothing. */
+        static String format(KeyType type) {
+            SoftsignFormat format = SoftsignKey.formatOf(type);
+            return format == SoftsignFormat.BASE64 ? "" : ", which needs key_format = \"" + format + "\"";
+        }
+
+        void warn(String sentence) {
+            PrintWriter err = spec.commandLine().getErr();
+            err.println("warning: " + sentence);
+            err.flush();
+        }
+
+        private ObjectNode asJson(Path file, ConsensusPublicKey key) {
+            ConsensusAddress address = ConsensusAddress.of(key);
+            return JsonNodeFactory.instance
+                    .objectNode()
+                    .put("file", file.toString())
+                    .put("type", key.type().toString())
+                    .put("public_key", PublicKeyText.base64(key))
+                    .put("public_key_hex", PublicKeyText.hex(key))
+                    .put("address", address.hex())
+                    .put("consensus_address", address.bech32(addressPrefix()));
+        }
+
+        /**
+         * The prefix for consensus addresses. The operator may give the chain's own prefix, or that of consensus addresses
+         * or consensus keys, as found in other files.
+         */
+        private String addressPrefix() {
+            String chain = Bech32.prefix(prefix).orElse(prefix);
+            if (chain.endsWith(SUFFIX + "pub")) {
+                return chain.substring(0, chain.length() - "pub".length());
+            }
+            return chain.endsWith(SUFFIX) ? chain : chain + SUFFIX;
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.raftkms.signer.cli.keys;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.Ed25519Verifier;
+import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.config.YubiHsmSettings;
+import io.raftkms.signer.config.YubiHsmSettings.YubiHsmAccess;
+import io.raftkms.signer.devices.yubihsm.WrongPasswordException;
+import io.raftkms.signer.devices.yubihsm.YubiHsm;
+import io.raftkms.signer.devices.yubihsm.YubiHsmDescription;
+import io.raftkms.signer.devices.yubihsm.YubiHsmPassword;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.TypeConversionException;
+
+/** {@code yubihsm}, the parent of its subcommands, which have the names that they have in tmkms. */
+@Command(
+        name = "yubihsm",
+        description = "Prepares the YubiHSM 2 of [[providers.yubihsm]]: passwords, keys, backups.",
+        subcommands = {
+            YubiHsmCommand.DetectCommand.class,
+            YubiHsmSetupCommand.class,
+            YubiHsmCommand.TestCommand.class,
+            YubiHsmKeysCommand.class
+        })
+public final class YubiHsmCommand extends CommandGroup {
+    @Command(name = "detect", description = "Shows the YubiHSM 2 behind the configured connector. Needs no password.")
+    static final class DetectCommand extends BaseCommand {
+        @Mixin
+        private ConfigurationOption configuration;
+
+        @Mixin
+        private ResultOption result;
+
+        /** What {@code --json} prints. */
+        record Result(String connector, String serial, String firmware, int largestMessage) {}
+
+        DetectCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            URI connector = DeviceOptions.configured(environment, configuration).connector();
+            YubiHsmDescription info;
+            try {
+                info = YubiHsm.detect(connector, DeviceOptions.LIMIT);
+            } catch (KeyUnusableException e) {
+                throw DeviceOptions.failed(e);
+            }
+            result.print(
+                    new Result(connector.toString(), info.serial(), info.version(), info.largestMessage()),
+                    text -> text.println("YubiHSM 2 at " + connector + ": serial number " + info.serial()
+                            + ", firmware " + info.version() + ", signs up to " + info.largestMessage() + " bytes"));
+            return 0;
+        }
+    }
+
+    /** {@code yubihsm test}. */
+    @Command(
+            name = "test",
+            description =
+                    "Signs a text that means nothing several times, checks the signatures, and shows how long they took.")
+    static final class TestCommand extends BaseCommand {
+        private static final int MOST = 100_000;
+        private static final double NANOS = 1_000_000.0;
+
+        @Mixin
+        private DeviceOptions device;
+
+        @Mixin
+        private ResultOption result;
+
+        @Option(
+                names = "--count",
+                defaultValue = "10",
+                paramLabel = "COUNT",
+                description = "Number of signatures: ${DEFAULT-VALUE}.")
+        private int count;
+
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "KEY",
+                converter = ObjectId.class,
+                description = "Id of the key (default: the first of the configuration).")
+        private Integer key;
+
+        /** What {@code --json} prints. */
+        record Result(int key, int signatures, double medianMillis, double longestMillis) {}
+
+        TestCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() throws KeyFaultException {
+            if (count < 1 || count > MOST) {
+                throw usage("--count is 1 to " + MOST);
+            }
+            int id = key == null ? configuredKey() : key;
+            long[] nanos = device.inSession(environment, session -> signed(session, id));
+            Arrays.sort(nanos);
+            Result times = new Result(id, count, nanos[count / 2] / NANOS, nanos[count - 1] / NANOS);
+            result.print(
+                    times,
+                    text -> text.printf(
+                            "key %d signed %d times: median %.1f ms, longest %.1f ms%n",
+                            id, count, times.medianMillis(), times.longestMillis()));
+            return 0;
+        }
+
+        private int configuredKey() {
+            return device.settings(environment).keys().stream()
+                    .findFirst()
+                    .orElseThrow(() -> usage("the configuration names no key: give its id, as in yubihsm test 1"));
+        }
+
+        private long[] signed(YubiHsm session, int id) throws KeyUnusableException {
+            Ed25519Verifier verifier = new Ed25519Verifier(session.publicKey(id));
+            long[] nanos = new long[count];
+            for (int i = 0; i < count; i++) {
+                session.setTimeLimit(DeviceOptions.LIMIT);
+                long begun = System.nanoTime();
+                ByteString signature = session.sign(id, VerifiedKey.SELF_TEST);
+                nanos[i] = System.nanoTime() - begun;
+                if (!verifier.verifies(VerifiedKey.SELF_TEST, signature)) {
+                    throw new KeyUnusableException(
+                            "a signature of key " + id + " of " + session + " is wrong: do not use this device");
+                }
+            }
+            return nanos;
+        }
+    }
+
+    /** Which device a command works on, and who opens the session. */
+    static final class DeviceOptions {
+        static final Duration LIMIT = Duration.ofSeconds(10);
+
+        @Mixin
+        private ConfigurationOption configuration;
+
+        @Option(
+                names = "--auth-key",
+                paramLabel = "ID",
+                converter = ObjectId.class,
+                description = "Authentication key that opens the session (default: that of the configuration).")
+        private Integer authKey;
+
+        @Option(
+                names = "--password-file",
+                paramLabel = "FILE",
+                description = "The file with its password (default: that of the configuration).")
+        private Path passwordFile;
+
+        /** Work in a session. */
+        @FunctionalInterface
+        interface Work<T> {
+            T in(YubiHsm session) throws KeyUnusableException, KeyFaultException;
+        }
+
+        /** The one device that the configuration names. */
+        static YubiHsmAccess configured(Environment environment, ConfigurationOption configuration) {
+            List<YubiHsmAccess> found = configuration.yubiHsms();
+            if (found.isEmpty()) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_MISSING_KEY,
+                        "the configuration has no [[providers.yubihsm]]",
+                        "Add it with adapter and auth; docs/keys.md has an example.");
+            }
+            List<URI> devices =
+                    found.stream().map(YubiHsmAccess::connector).distinct().toList();
+            if (devices.size() > 1) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_MISSING_KEY,
+                        "the configuration has several devices: " + devices,
+                        "Name a file with -c that has only the one that you mean.");
+            }
+            return found.get(0);
+        }
+
+        YubiHsmAccess settings(Environment environment) {
+            return configured(environment, configuration);
+        }
+
+        /** Does the work in a session, and ends that. */
+        <T> T inSession(Environment environment, Work<T> work) throws KeyFaultException {
+            YubiHsmAccess settings = settings(environment);
+            YubiHsmSettings.Password source = passwordFile == null
+                    ? settings.password()
+                    : new YubiHsmSettings.Password(
+                            Optional.of(environment.directory().resolve(passwordFile)), Optional.empty());
+            try (Passphrase password = YubiHsmPassword.read(source, SecretFile.ofThisProcess())) {
+                return inSession(settings.connector(), authKey == null ? settings.authKey() : authKey, password, work);
+            } catch (KeyUnusableException e) {
+                throw failed(e);
+            }
+        }
+
+        /** Does the work in a session that this authentication key opens. */
+        static <T> T inSession(URI connector, int authKey, Passphrase password, Work<T> work) throws KeyFaultException {
+            try (YubiHsm session = YubiHsm.open(connector, authKey, password, LIMIT)) {
+                return work.in(session);
+            } catch (KeyUnusableException | WrongPasswordException e) {
+                throw failed(e);
+            }
+        }
+
+        static KeyFaultException failed(Exception e) {
+            return new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, e.getMessage());
+        }
+    }
+
+    /** Reads the id of an object: 1 to 65535, also in the hexadecimal form that Yubico's tools show, as 0x0001. */
+    static final class ObjectId implements ITypeConverter<Integer> {
+        private static final int HIGHEST = 0xffff;
+
+        @Override
+        public Integer convert(String text) {
+            boolean hexadecimal = text.startsWith("0x");
+            try {
+                int id = Integer.parseInt(hexadecimal ? text.substring(2) : text, hexadecimal ? 16 : 10);
+                if (id >= 1 && id <= HIGHEST) {
+                    return id;
+                }
+            } catch (NumberFormatException e) {
+                // Said below.
+            }
+            throw new TypeConversionException("an id is 1 to " + HIGHEST + ", or 0x0001 to 0xffff");
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code raftkms log}. */
+package io.raftkms.signer.cli.log;

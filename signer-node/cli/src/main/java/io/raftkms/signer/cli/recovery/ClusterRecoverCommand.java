@@ -1,0 +1,471 @@
+package io.raftkms.signer.cli.recovery;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.chain.ChainReading;
+import io.raftkms.signer.cli.chain.HaltedChain;
+import io.raftkms.signer.cli.chain.WatchOption;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.ClusterPlan;
+import io.raftkms.signer.cli.home.NewFiles;
+import io.raftkms.signer.cli.init.MemberArgument;
+import io.raftkms.signer.cli.init.NewClusterCommand;
+import io.raftkms.signer.cli.init.NewClusterReport;
+import io.raftkms.signer.cli.recovery.Floors.RecoveredKey;
+import io.raftkms.signer.cli.recovery.OldMember.EarlierRecovery;
+import io.raftkms.signer.service.origin.HomeOrigin;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms cluster recover}. */
+@Command(
+        name = "recover",
+        description = {
+            "Create a new cluster from the remains of one that has permanently lost its majority: homes for new"
+                    + " members, and recovery.json.",
+            "Works offline on old members' data directories, copies of them, and bundles; changes none of them. A key"
+                    + " signs only above its highest mark in all sources plus the margin. docs/disaster-recovery.md"
+                    + " explains when to use this, and in which order.",
+            "NO CHECK OF THIS COMMAND REPLACES FENCING: an old member that comes back signs twice."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "homes and recovery.json are complete",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "an even number of members without --allow-even",
+            ExitHelp.FILE + "the directory is not empty or cannot be written, or the key file cannot be read",
+            ExitHelp.KEY + "the key file is damaged or of an unsupported type",
+            ExitHelp.STATE + "a source is damaged, and --accept-damage is not given",
+            ExitHelp.FOREIGN + "the sources are of more than one cluster",
+            ExitHelp.TLS + "the CA certificate cannot be used",
+            ExitHelp.REFUSED
+                    + "a source is unusable or names no key, the margin is too small, an old member or a seal is not accounted"
+                    + " for, or another signer was seen",
+            ExitHelp.UNSAFE + "an old member answers"
+        })
+public final class ClusterRecoverCommand extends NewClusterCommand {
+    private static final Duration PROBE = Duration.ofSeconds(2);
+    private static final String NONE = "none";
+
+    /** Of how an old member was fenced. */
+    private static final int MIN_CHARACTERS = 10;
+
+    private static final int MAX_CHARACTERS = 500;
+
+    @Option(
+            names = "--from",
+            paramLabel = "DATA_DIR",
+            description = "Data directory of an old member, or a copy; give every one that is left.")
+    private List<Path> directories = List.of();
+
+    @Option(
+            names = "--bundle",
+            paramLabel = "FILE",
+            description = "Bundle of state export; give every one that is left. Needs --bundle-ca.")
+    private List<Path> bundles = List.of();
+
+    @Option(names = "--bundle-ca", paramLabel = "CA.pem", description = "CA certificate of the lost cluster.")
+    private Path authority;
+
+    @Option(names = "--accept-damage", description = "Continue although part of a source cannot be read.")
+    private boolean acceptDamage;
+
+    @Option(
+            names = "--sealed-since",
+            paramLabel = "CHAIN-ID|none",
+            description = "Needed if there are only bundles: a chain whose key was sealed for another signer after the"
+                    + " newest bundle was made, or none. Such a key stays sealed.")
+    private List<String> sealedSince = List.of();
+
+    @Option(
+            names = "--margin",
+            required = true,
+            paramLabel = "HEIGHTS",
+            description = "Heights to add to the highest one in all sources: at least the number of blocks that the"
+                    + " chain made between the latest source and the end of the old cluster.")
+    private long margin;
+
+    @Option(
+            names = "--chain-height",
+            paramLabel = "H",
+            description = "The present height of the chain of --chain-id, from a block explorer, if the estimate from"
+                    + " the sources is wrong. --rpc alone reads it from a node.")
+    private Long chainHeight;
+
+    @Option(
+            names = "--old-member",
+            paramLabel = "NAME=HOST[:RAFT[,PEER]]",
+            description = "A member of the lost cluster that the sources do not name; needed if only bundles are left.")
+    private List<String> oldMembers = List.of();
+
+    @Option(
+            names = "--fenced",
+            paramLabel = "NAME=TEXT",
+            description = "How this old member was destroyed or fenced, for the record. The command asks on the"
+                    + " terminal for every member not named here.")
+    private List<String> fenced = List.of();
+
+    @Option(
+            names = "--chain-waits",
+            description =
+                    "State that the chain of --chain-id is halted and waits for this validator, and that the key has"
+                            + " signed nothing there that neither the sources nor the node of --rpc show. Its keys then get no"
+                            + " margin. Needs --rpc.")
+    private boolean chainWaits;
+
+    @Mixin
+    private WatchOption watch;
+
+    ClusterRecoverCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        require(
+                margin >= 1 && margin <= Floors.MAX_MARGIN,
+                "--margin is 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
+        List<OldMember> named = namedMembers();
+        require(!watch.watches() || !chainWaits, "a halted chain makes no blocks for --watch-blocks");
+        require(!chainWaits || !watch.addresses().isEmpty(), "--chain-waits needs --rpc");
+        require(chainHeight == null || chainHeight >= 1, "--chain-height is 1 or more, not " + chainHeight);
+        ClusterPlan plan = plan();
+        String chainId = plan.chainId();
+        List<RecoverySource> sources = sources();
+        Set<String> sealed = new TreeSet<>(sealedSince);
+        sealed.remove(NONE);
+        Floors withMargin = Floors.of(sources, margin).sealing(sealed);
+        requireChain(withMargin, chainId);
+        Floors floors = forHalt(withMargin, chainId);
+        floors.requireAboveChains(sources, environment.clock().instant(), chainId, height(chainId));
+
+        List<OldMember> members =
+                OldMember.of(sources, withEarlier(named, sources.get(0).clusterId()));
+        OldMember.requireNoAnswer(members, PROBE);
+        Map<OldMember, String> fates = fates(members, System.console());
+        // Probe again: the operator may have taken some time to answer.
+        Map<OldMember, List<String>> silence = OldMember.requireNoAnswer(members, PROBE);
+        // Only the chain of the given node can be watched. Another signer may rightly use a sealed key.
+        List<RecoveredKey> signing = floors.keys().stream()
+                .filter(key -> !key.sealed() && key.key().chainId().equals(chainId))
+                .toList();
+        if (watch.watches()) {
+            signing.forEach(key -> watch.watch(chainId, key.key().publicKey()));
+        }
+        signing.forEach(
+                key -> watch.requireAbove(key.key(), key.floor(), "give a --margin that reaches the chain's height"));
+
+        RecoveryRecord record = RecoveryRecord.of(
+                plan.clusterId(),
+                environment.clock().instant().toString(),
+                operator(),
+                margin,
+                acceptDamage,
+                sources,
+                members.stream()
+                        .map(member -> new RecoveryRecord.Fenced(member.name(), fates.get(member), silence.get(member)))
+                        .toList(),
+                floors);
+        HomeOrigin origin = HomeOrigin.of(
+                HomeOrigin.RECOVER,
+                plan.clusterId(),
+                record.keys().stream()
+                        .map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey()))
+                        .toList());
+        NewClusterReport homes = write(plan, Optional.of(origin));
+        Path file = write(record);
+        result.print(new Result(file.toString(), record, homes.json()), out -> print(record, file, homes, out));
+        return ExitCode.OK.code();
+    }
+
+    /** The members that {@code --old-member} names. */
+    private List<OldMember> namedMembers() {
+        List<OldMember> named = new ArrayList<>();
+        for (String text : oldMembers) {
+            try {
+                MemberArgument one = MemberArgument.parse(text);
+                named.add(new OldMember(
+                        one.name(),
+                        List.of(
+                                new OldMember.PeerAddress(one.host(), one.peerPort()),
+                                new OldMember.PeerAddress(one.host(), one.raftPort()))));
+            } catch (IllegalArgumentException e) {
+                throw usage("--old-member: " + e.getMessage());
+            }
+        }
+        return named;
+    }
+
+    /**
+     * Reads all sources before it reports an error, so that one run names all errors.
+     *
+     * @throws CommandException if a source is unusable, or damaged while damage is not accepted
+     */
+    private List<RecoverySource> sources() {
+        require(!directories.isEmpty() || !bundles.isEmpty(), "give --from or --bundle, each source that is left");
+        require(bundles.isEmpty() == (authority == null), "--bundle and --bundle-ca go together");
+        List<RecoverySource> sources = new ArrayList<>();
+        List<Failure> failures = new ArrayList<>();
+        readEach(directories, RecoverySource::ofDirectory, sources, failures);
+        if (!bundles.isEmpty()) {
+            X509Certificate ca = CertificateCommand.authority(environment.path(authority));
+            readEach(bundles, bundle -> RecoverySource.ofBundle(bundle, ca), sources, failures);
+        }
+        for (RecoverySource source : sources) {
+            for (String damage : source.damages()) {
+                if (acceptDamage) {
+                    err().println(MessageCode.RECOVERY_SOURCE_DAMAGED.code() + " " + damage);
+                } else {
+                    failures.add(Failure.of(MessageCode.RECOVERY_SOURCE_DAMAGED, damage));
+                }
+            }
+        }
+        if (directories.isEmpty() && sealedSince.isEmpty() && failures.isEmpty()) {
+            failures.add(Failure.of(
+                    MessageCode.RECOVERY_SEALS_UNKNOWN,
+                    "the sources are only bundles: "
+                            + sources.stream()
+                                    .map(source -> source.path() + ", " + source.upTo())
+                                    .collect(Collectors.joining("; "))));
+        }
+        if (!failures.isEmpty()) {
+            throw new CommandException(failures);
+        }
+        return sources;
+    }
+
+    private void readEach(
+            List<Path> paths,
+            Function<Path, RecoverySource> read,
+            List<RecoverySource> sources,
+            List<Failure> failures) {
+        for (Path path : paths) {
+            try {
+                sources.add(read.apply(environment.path(path)));
+            } catch (CommandException e) {
+                failures.addAll(e.failures());
+            }
+        }
+    }
+
+    private static void requireChain(Floors floors, String chainId) {
+        List<String> known = floors.keys().stream()
+                .map(key -> key.key().chainId())
+                .distinct()
+                .toList();
+        if (!known.contains(chainId)) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_NOTHING_FOUND,
+                    "no source knows a key on chain " + chainId + " of --chain-id",
+                    "the sources know chains " + String.join(", ", known));
+        }
+    }
+
+    /** Takes the margin away if the operator says that the chain waits; otherwise warns if it would keep a chain halted. */
+    private Floors forHalt(Floors floors, String chainId) {
+        ChainReading chain = new ChainReading(chainId, watch.addresses(), environment.clock(), this::say);
+        if (chainWaits) {
+            HaltedChain halted = chain.haltedUpTo(Long.MAX_VALUE)
+                    .orElseThrow(() -> new CommandException(
+                            MessageCode.CHAIN_NOT_WAITING,
+                            "--rpc does not show that chain " + chainId + " is halted, or its votes cannot be read",
+                            "If the chain makes blocks, leave out --chain-waits. If it is halted, give the address of"
+                                    + " another node: the validator's own node does not report its votes while it waits"
+                                    + " for its signer."));
+            say("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
+            return floors.waiting(
+                    chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));
+        }
+        // A watch of new blocks fails on a halted chain.
+        floors.keys().stream()
+                .filter(key ->
+                        !watch.watches() && !key.sealed() && key.key().chainId().equals(chainId))
+                .forEach(key -> chain.warnIfHaltedBelow(
+                        key.floor(),
+                        Optional.of(address(key.key())),
+                        "In that case remove what this command writes, and run it again with --chain-waits."));
+        return floors;
+    }
+
+    private static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+
+    /** The chain's height, if the operator or a node knows it: the higher one. */
+    private OptionalLong height(String chainId) {
+        OptionalLong newest = watch.newest(chainId);
+        return chainHeight == null ? newest : OptionalLong.of(Math.max(chainHeight, newest.orElse(0)));
+    }
+
+    /** Adds the members of clusters that were recovered from the lost one before: they have the key, too. */
+    private List<OldMember> withEarlier(List<OldMember> named, String lost) {
+        List<OldMember> all = new ArrayList<>(named);
+        for (EarlierRecovery earlier : EarlierRecovery.findNextTo(directory(), lost)) {
+            err().println("warning: " + earlier.record() + " made cluster " + earlier.clusterId()
+                    + " from the same lost one. If it was ever started, do not go on: it has the key. Its"
+                    + " members count as old ones.");
+            all.addAll(earlier.members());
+        }
+        return all;
+    }
+
+    /**
+     * Collects how each of these members was destroyed or fenced.
+     *
+     * @param console null if there is no terminal
+     * @throws CommandException {@code RECOVERY_NOT_FENCED}, naming the members without such a statement
+     */
+    private Map<OldMember, String> fates(List<OldMember> old, Console console) {
+        Map<String, String> given = new LinkedHashMap<>();
+        for (String text : fenced) {
+            int equals = text.indexOf('=');
+            require(
+                    equals >= 1 && given.put(text.substring(0, equals), text.substring(equals + 1)) == null,
+                    "--fenced is NAME=TEXT, once for a member, not \"" + text + "\"");
+        }
+        Map<OldMember, String> fates = new LinkedHashMap<>();
+        List<Failure> missing = new ArrayList<>();
+        for (OldMember member : old) {
+            String fate = given.remove(member.name());
+            boolean only = old.stream()
+                            .filter(other -> other.shortName().equals(member.shortName()))
+                            .count()
+                    == 1;
+            if (fate == null && only) {
+                fate = given.remove(member.shortName());
+            }
+            if (fate == null && console != null) {
+                fate = console.readLine("How was old member %s destroyed or fenced? ", member.name());
+            }
+            if (fate == null || !accepted(fate)) {
+                String argument = only ? member.shortName() : member.name();
+                missing.add(Failure.of(
+                        MessageCode.RECOVERY_NOT_FENCED,
+                        "old member " + member.name() + " is not accounted for in " + MIN_CHARACTERS + "-"
+                                + MAX_CHARACTERS + " characters of one line",
+                        "destroy or fence it, then give --fenced \"" + argument + "=what was done\""));
+            } else {
+                fates.put(member, fate.strip());
+            }
+        }
+        require(
+                given.isEmpty(),
+                "--fenced names " + String.join(", ", given.keySet())
+                        + ", which is not a member of the lost cluster: "
+                        + old.stream().map(OldMember::name).collect(Collectors.joining(", ")));
+        if (!missing.isEmpty()) {
+            throw new CommandException(missing);
+        }
+        return fates;
+    }
+
+    private static boolean accepted(String fate) {
+        String text = fate.strip();
+        return text.length() >= MIN_CHARACTERS
+                && text.length() <= MAX_CHARACTERS
+                && text.chars().noneMatch(Character::isISOControl);
+    }
+
+    /** The user who ran the command; under sudo that is the person, not root. */
+    private String operator() {
+        return Optional.ofNullable(environment.variables().get("SUDO_USER"))
+                .or(() -> Optional.ofNullable(environment.variables().get("USER")))
+                .orElse("unknown");
+    }
+
+    private Path write(RecoveryRecord record) {
+        Path file = directory().resolve(RecoveryFile.NAME);
+        try {
+            NewFiles.writeSecret(file, RecoveryFile.encode(record));
+            return file;
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN,
+                    "writing " + file + " failed: " + Text.reason(e)
+                            + "; the homes beside it cannot be used without it",
+                    e);
+        }
+    }
+
+    /** What {@code --json} prints. */
+    record Result(String file, RecoveryRecord recovery, NewClusterReport.Json cluster) {}
+
+    /** Prints the sources, the floors, and the remaining steps. */
+    private void print(RecoveryRecord record, Path file, NewClusterReport homes, PrintWriter out) {
+        out.println("Recovery of cluster " + record.oldClusterId() + " as " + record.newClusterId());
+        for (RecoveryRecord.SourceUsed source : record.sources()) {
+            out.println("source   " + source.path() + ": " + source.kind() + " of " + source.member() + ", up to "
+                    + source.upTo() + (source.damages().isEmpty() ? "" : ", DAMAGED"));
+        }
+        for (RecoveryRecord.Fenced member : record.oldMembers()) {
+            out.println("fenced   " + member.member() + ": " + member.how());
+        }
+        for (KeyFloor key : record.keys()) {
+            boolean waits = chainWaits
+                    && !key.sealed()
+                    && key.chainId().equals(homes.plan().chainId());
+            out.println("floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below "
+                    + (key.floorWithin() == null ? "height " + key.floorHeight() : key.floorWithin())
+                    + " (" + key.highest() + " in " + key.highestFrom() + ", and "
+                    + (waits ? "the chain waits)" : record.margin() + " more)")
+                    + (key.sealed() ? "; SEALED, and stays sealed" : "")
+                    + (key.pausedBefore() ? "; it was paused: find out why before you resume it" : ""));
+        }
+        for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
+            out.println("LOST     a key that no source names had the high-water mark " + mark.mark()
+                    + "; it is not recovered (name " + mark.name() + ")");
+        }
+        String chainId = homes.plan().chainId();
+        String others = record.keys().stream()
+                .filter(key -> !key.sealed() && !key.chainId().equals(chainId))
+                .map(KeyFloor::chainId)
+                .distinct()
+                .collect(Collectors.joining(", "));
+        if (!others.isEmpty()) {
+            out.println("The homes are configured for chain " + chainId
+                    + ". Before you start them, add [[chain]], [[validator]] and the table under [providers] of "
+                    + others
+                    + " to each raftkms.toml.");
+        }
+        out.println();
+        homes.printHomes(out);
+        out.println();
+        out.println("Then:");
+        out.println("  1. " + RecoveryRecord.WARNING);
+        out.println("  2. Start the new members: raftkms start -c HOME/raftkms.toml");
+        out.println("  3. On the leader: raftkms state recover -c HOME/raftkms.toml " + Text.shellWord(file));
+        out.println("  4. raftkms cluster status -c HOME/raftkms.toml says that the keys are paused.");
+        out.println("  5. Point the validator node at the new members"
+                + (chainWaits ? "." : ", and wait until the chain is above the floor."));
+        out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId));
+        if (chainWaits) {
+            out.println("  7. raftkms state raise -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId)
+                    + " --rpc " + Text.shellWord(watch.addresses().get(0)) + " --chain-waits");
+            out.println("  8. Restart the validator node.");
+        }
+        out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
+    }
+}

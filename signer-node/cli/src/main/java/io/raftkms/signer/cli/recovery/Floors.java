@@ -1,0 +1,215 @@
+package io.raftkms.signer.cli.recovery;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.StateInspection;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Computes floors above everything that was signed according to any source: the maximum over all sources, plus the
+ * operator's margin for signatures that no source contains.
+ *
+ * @param keys in ascending order
+ * @param unnamed records from watermarks that belong to none of these keys, because no source names their key
+ */
+public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> unnamed) {
+    /** Largest margin in heights; a larger one is a typing error. */
+    public static final long MAX_MARGIN = 10_000_000;
+
+    public Floors {
+        keys = List.copyOf(keys);
+        unnamed = List.copyOf(unnamed);
+    }
+
+    private record Highest(SeenKey key, Path from) {
+        private Highest and(SeenKey other, Path path) {
+            return new Highest(key.mergedWith(other), other.highest().compareTo(key.highest()) > 0 ? path : from);
+        }
+    }
+
+    /**
+     * @param margin heights, from 1 to {@link #MAX_MARGIN}
+     * @throws CommandException {@code RECOVERY_SOURCE_FOREIGN} if the sources are of different clusters, {@code
+     *     RECOVERY_NOTHING_FOUND} if none knows a key, {@code RECOVERY_FLOOR_OVERFLOW}
+     */
+    public static Floors of(List<RecoverySource> sources, long margin) {
+        if (margin < 1 || margin > MAX_MARGIN) {
+            throw new IllegalArgumentException("a margin is 1 to " + MAX_MARGIN + " heights, not " + margin);
+        }
+        requireOneCluster(sources);
+        Map<KeyId, Highest> highest = new TreeMap<>();
+        for (RecoverySource source : sources) {
+            for (SeenKey key : source.keys()) {
+                highest.merge(
+                        key.key(), new Highest(key, source.path()), (before, added) -> before.and(key, source.path()));
+            }
+        }
+        List<RecoverySource.UnnamedMark> unnamed = addWatermarks(sources, highest);
+        if (highest.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_NOTHING_FOUND,
+                    "no source knows a key; " + unnamed.size() + " records of watermarks name none");
+        }
+        return new Floors(
+                highest.values().stream().map(one -> recovered(one, margin)).toList(), unnamed);
+    }
+
+    /** The same floors, with the keys of these chains sealed. */
+    public Floors sealing(Set<String> chains) {
+        return new Floors(
+                keys.stream()
+                        .map(key -> chains.contains(key.key().chainId()) ? key.asSealed() : key)
+                        .toList(),
+                unnamed);
+    }
+
+    /**
+     * The same floors, but without a margin on a chain that is halted and waits for this validator.
+     *
+     * @param waitsAt the height that the chain is trying to decide
+     * @param seen the votes that a node has of a key at that height
+     * @throws CommandException {@code CHAIN_NOT_WAITING} if a source shows that a key cannot sign at that height
+     */
+    public Floors waiting(String chainId, long waitsAt, Function<KeyId, List<HeightRoundStep>> seen) {
+        List<RecoveredKey> all = new ArrayList<>();
+        for (RecoveredKey key : keys) {
+            if (key.sealed() || !key.key().chainId().equals(chainId)) {
+                all.add(key);
+                continue;
+            }
+            if (key.highest().nextHeight() > waitsAt) {
+                throw new CommandException(
+                        MessageCode.CHAIN_NOT_WAITING,
+                        "chain " + chainId + " cannot wait for this key at height " + waitsAt + ": " + key.highestFrom()
+                                + " has the mark " + key.highest().asMark());
+            }
+            List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
+            known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
+            all.add(new RecoveredKey(
+                    key.key(), key.highest(), key.highestFrom(), Collections.max(known), false, key.pausedBefore()));
+        }
+        return new Floors(all, unnamed);
+    }
+
+    /**
+     * Checks that no chain has probably passed its floor: the lost cluster went on after the sources were made, and so
+     * did any cluster that was recovered from them before.
+     *
+     * @param chainId the chain whose height may be known
+     * @param known its height by now, if somebody knows better than the votes in the sources
+     * @throws CommandException {@code RECOVERY_MARGIN_SMALL}, naming a margin that is enough
+     */
+    public void requireAboveChains(List<RecoverySource> sources, Instant now, String chainId, OptionalLong known) {
+        VoteTimes votes = VoteTimes.of(sources);
+        List<Failure> low = new ArrayList<>();
+        for (RecoveredKey key : keys) {
+            String chain = key.key().chainId();
+            Optional<VoteTimes.Estimate> estimate = votes.estimate(chain, now);
+            boolean told = known.isPresent() && chain.equals(chainId);
+            long height = told
+                    ? known.getAsLong()
+                    : estimate.map(VoteTimes.Estimate::height).orElse(0L);
+            if (!key.sealed() && key.floorHeight() < height) {
+                String why = told
+                        ? "chain " + chain + " is at height " + height
+                        : "chain " + chain + " is probably at height " + height + " by now: " + estimate.orElseThrow();
+                low.add(Failure.of(
+                        MessageCode.RECOVERY_MARGIN_SMALL,
+                        why + "; with this margin, the key would sign from height " + (key.floorHeight() + 1) + " on",
+                        "--margin " + (height - key.highest().height()) + " or more reaches that height. "
+                                + MessageCode.RECOVERY_MARGIN_SMALL.toDo()));
+            }
+        }
+        if (!low.isEmpty()) {
+            throw new CommandException(low);
+        }
+    }
+
+    private static void requireOneCluster(List<RecoverySource> sources) {
+        RecoverySource first = sources.get(0);
+        for (RecoverySource source : sources) {
+            if (!source.clusterId().equals(first.clusterId())) {
+                throw new CommandException(
+                        MessageCode.RECOVERY_SOURCE_FOREIGN,
+                        source.path() + " is of cluster " + source.clusterId() + ", while " + first.path()
+                                + " is of cluster " + first.clusterId());
+            }
+        }
+    }
+
+    /** A watermark does not name its keys, but any other source may do so. */
+    private static List<RecoverySource.UnnamedMark> addWatermarks(
+            List<RecoverySource> sources, Map<KeyId, Highest> highest) {
+        Set<String> known = new HashSet<>();
+        for (Map.Entry<KeyId, Highest> entry : highest.entrySet()) {
+            String name = StateInspection.Mark.nameOf(entry.getKey());
+            known.add(name);
+            for (RecoverySource source : sources) {
+                for (RecoverySource.UnnamedMark mark : source.marks()) {
+                    if (mark.name().equals(name)) {
+                        SeenKey seen = new SeenKey(entry.getKey(), mark.at(), false, false);
+                        entry.setValue(entry.getValue().and(seen, source.path()));
+                    }
+                }
+            }
+        }
+        List<RecoverySource.UnnamedMark> unnamed = new ArrayList<>();
+        for (RecoverySource source : sources) {
+            source.marks().stream().filter(mark -> !known.contains(mark.name())).forEach(unnamed::add);
+        }
+        return unnamed;
+    }
+
+    private static RecoveredKey recovered(Highest highest, long margin) {
+        SeenKey key = highest.key();
+        HeightRoundStep at = key.highest();
+        if (at.height() > Long.MAX_VALUE - margin) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_FLOOR_OVERFLOW,
+                    "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in " + highest.from()
+                            + ": " + margin + " heights above that exceed the maximum height");
+        }
+        return new RecoveredKey(
+                key.key(), at, highest.from(), HeightRoundStep.endOf(at.height() + margin), key.sealed(), key.paused());
+    }
+
+    /**
+     * A key as the new cluster enrols it. It always starts paused.
+     *
+     * @param highest highest position in any source
+     * @param highestFrom the source with this position
+     * @param floor the mark with which the key is enrolled; the end of a height, unless the chain waits in that height
+     * @param sealed whether a source says that another signer may have the key; it stays sealed then
+     * @param pausedBefore whether a source says that the key was paused
+     */
+    public record RecoveredKey(
+            KeyId key,
+            HeightRoundStep highest,
+            Path highestFrom,
+            HeightRoundStep floor,
+            boolean sealed,
+            boolean pausedBefore) {
+        RecoveredKey asSealed() {
+            return new RecoveredKey(key, highest, highestFrom, floor, true, pausedBefore);
+        }
+
+        public long floorHeight() {
+            return floor.height();
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.raftkms.signer.cli.recovery;
+
+import java.util.List;
+
+/**
+ * Records the sources of a recovery, who is responsible for it, and what the new cluster enrols.
+ *
+ * @param newClusterId id of the only cluster that accepts the record
+ * @param at time, ISO 8601
+ * @param operator name of the user who ran the command
+ * @param margin margin in heights
+ * @param acceptedDamage whether the operator accepted damaged sources
+ */
+public record RecoveryRecord(
+        String warning,
+        String oldClusterId,
+        String newClusterId,
+        String at,
+        String operator,
+        long margin,
+        boolean acceptedDamage,
+        List<SourceUsed> sources,
+        List<Fenced> oldMembers,
+        List<KeyFloor> keys,
+        List<LostMark> unnamedMarks) {
+    /** This warning appears wherever a recovery is shown. */
+    public static final String WARNING =
+            "No check of this program replaces fencing: an old member that comes back signs by"
+                    + " what it knew, and the validator is slashed. Only the destruction or lasting isolation of every old member"
+                    + " prevents that.";
+
+    public RecoveryRecord {
+        sources = List.copyOf(sources);
+        oldMembers = List.copyOf(oldMembers);
+        keys = List.copyOf(keys);
+        unnamedMarks = List.copyOf(unnamedMarks);
+    }
+
+    /**
+     * @param sha256 lower-case hex
+     * @param damages the damages that the operator accepted
+     */
+    public record SourceUsed(
+            String path, String kind, String member, String sha256, String upTo, List<String> damages) {
+        static SourceUsed of(RecoverySource source) {
+            return new SourceUsed(
+                    source.path().toString(),
+                    source.kind().toString(),
+                    source.member(),
+                    source.sha256(),
+                    source.upTo(),
+                    source.damages());
+        }
+    }
+
+    /**
+     * @param how how the member was destroyed or fenced, in the operator's words
+     * @param probes the results of probing its ports
+     */
+    public record Fenced(String member, String how, List<String> probes) {}
+
+    /**
+     * A mark in a watermark whose key no source names.
+     *
+     * @param name hash of chain and key
+     */
+    public record LostMark(String name, String mark) {}
+
+    public static RecoveryRecord of(
+            String newClusterId,
+            String at,
+            String operator,
+            long margin,
+            boolean acceptedDamage,
+            List<RecoverySource> sources,
+            List<Fenced> oldMembers,
+            Floors floors) {
+        return new RecoveryRecord(
+                WARNING,
+                sources.get(0).clusterId(),
+                newClusterId,
+                at,
+                operator,
+                margin,
+                acceptedDamage,
+                sources.stream().map(SourceUsed::of).toList(),
+                oldMembers,
+                floors.keys().stream().map(KeyFloor::of).toList(),
+                floors.unnamed().stream()
+                        .map(mark -> new LostMark(mark.name(), mark.at().toString()))
+                        .toList());
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftkms.signer.cli.relay;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.RaftkmsCommand;
+import io.raftkms.signer.cli.console.VersionCommand;
+import io.raftkms.signer.cli.start.LogSetup;
+import io.raftkms.signer.cli.start.ProcessFailStop;
+import io.raftkms.signer.cli.start.StartCommand;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.service.OwnProgram;
+import io.raftkms.signer.service.relay.RelayProcess;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+import sun.misc.Signal;
+
+/** {@code raftkms relay}. */
+@Command(
+        name = "relay",
+        description = {
+            "Run a relay on the host of a validator node, until it is told to stop (SIGTERM, SIGINT).",
+            "It has no consensus key. It is the node's signer, and gets each signature from whichever member can"
+                    + " give it. `raftkms cluster relay add` makes its home."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "shut down normally",
+            ExitHelp.WRONG_USAGE,
+            "10-19:fix the configuration, files or environment first",
+            "30-39:stopped by itself; restart it"
+        })
+public final class RelayCommand extends BaseCommand {
+    private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
+
+    @ParentCommand
+    private RaftkmsCommand root;
+
+    @Option(
+            names = {"-c", "--config"},
+            paramLabel = "FILE",
+            defaultValue = RelayConfiguration.FILE_NAME,
+            description = "The relay's configuration. Default: ${DEFAULT-VALUE} in the current directory.")
+    private Path given;
+
+    RelayCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() throws MemberFaultException, KeyFaultException, InterruptedException {
+        ConfigurationReading.OfRelay read = read();
+        RelayConfiguration configuration = read.configuration();
+        LogSetup.apply(configuration.log(), root.verbose());
+        read.notices().forEach(notice -> LOG.info(ConfigurationOption.text(configuration.file(), notice)));
+        LOG.info(
+                "raftkms {} ({}) is starting with {}",
+                VersionCommand.number(),
+                OwnProgram.runtime(),
+                configuration.file());
+        Thread.setDefaultUncaughtExceptionHandler(new ProcessFailStop(err())::uncaught);
+        // A closed terminal, or a reload that was meant for a member, must not take the node's signer away.
+        Signal.handle(new Signal("HUP"), signal -> LOG.info("a relay does not reload; restart it instead"));
+        RelayProcess relay =
+                RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
+        return StartCommand.runUntilStopped(relay::close);
+    }
+
+    private ConfigurationReading.OfRelay read() {
+        Path named = environment.path(given);
+        Path file = Files.isDirectory(named) ? named.resolve(RelayConfiguration.FILE_NAME) : named;
+        if (Files.notExists(file)) {
+            throw new CommandException(
+                    MessageCode.CONFIGURATION_MISSING,
+                    file + " does not exist",
+                    "name the relay's file with -c FILE; `raftkms cluster relay add` makes the home of a relay");
+        }
+        ConfigurationReading reading = ConfigurationFile.readRelay(file);
+        if (reading instanceof ConfigurationReading.Invalid invalid) {
+            throw new CommandException(Problem.failures(file, invalid.problems()));
+        }
+        return (ConfigurationReading.OfRelay) reading;
+    }
+}

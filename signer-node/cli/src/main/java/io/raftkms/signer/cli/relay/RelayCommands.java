@@ -1,0 +1,274 @@
+package io.raftkms.signer.cli.relay;
+
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.AuthorityDirectory;
+import io.raftkms.signer.cli.home.HomeLayout;
+import io.raftkms.signer.cli.home.RelayHome;
+import io.raftkms.signer.cli.home.RelayHome.Node;
+import io.raftkms.signer.cli.home.RelayHome.RelayPlan;
+import io.raftkms.signer.cli.init.NewClusterCommand;
+import io.raftkms.signer.service.api.RevokeReport;
+import io.raftkms.signer.service.api.RevokeRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.RelayReport;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands of relays: {@code relay} runs one, and {@code cluster relay …} makes, renews and revokes them. */
+final class RelayCommands {
+    private static final int PEER_PORT = 26671;
+    private static final int MAX_DAYS = 36_500;
+
+    private RelayCommands() {}
+
+    /** What the commands have in common that issue a relay's certificate. */
+    abstract static class IssuingCommand extends BaseCommand {
+        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Directory with ca.pem and ca.key.")
+        protected Path ca;
+
+        @Option(
+                names = "--out",
+                required = true,
+                paramLabel = "DIR",
+                description = "Output directory; must be new or empty.")
+        protected Path out;
+
+        @Option(
+                names = "--days",
+                paramLabel = "DAYS",
+                defaultValue = "730",
+                description = "Validity: ${DEFAULT-VALUE} days, at most that of the CA.")
+        private int days;
+
+        @Mixin
+        protected ResultOption result;
+
+        /** What {@code --json} prints. */
+        record Result(String name, String directory, List<String> chains) {}
+
+        IssuingCommand(Environment environment) {
+            super(environment);
+        }
+
+        final Duration validity() {
+            require(days >= 1 && days <= MAX_DAYS, "--days is 1 to " + MAX_DAYS);
+            return Duration.ofDays(days);
+        }
+    }
+
+    /** {@code raftkms cluster relay add}. */
+    @Command(
+            name = "add",
+            description = {
+                "Make the home of a relay. Run it on the machine with the CA key; the members need no change.",
+                "The relay's certificate lets it ask for signatures on its chains, and for nothing else."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the home is complete",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the directory is not empty or cannot be written",
+                ExitHelp.TLS + "the CA directory cannot be used"
+            })
+    static final class RelayAddCommand extends IssuingCommand {
+        @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+        private String name;
+
+        @Option(
+                names = "--member",
+                required = true,
+                paramLabel = "HOST[:PEER]",
+                description =
+                        "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
+        private List<String> members;
+
+        @Option(
+                names = "--chain-id",
+                required = true,
+                paramLabel = "ID",
+                description =
+                        "The chain of the nodes. For several chains, give one for each --validator, in their order.")
+        private List<String> chains;
+
+        @Option(
+                names = "--validator",
+                required = true,
+                paramLabel = "ADDRESS",
+                description =
+                        "A node's priv_validator_laddr, such as tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
+        private List<String> validators;
+
+        RelayAddCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            String relay = nameOf(this, name);
+            chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
+            NewClusterCommand.requireValidators(this, validators);
+            NewClusterCommand.requireNoNoise(this, validators);
+            require(
+                    chains.size() == 1 || chains.size() == validators.size(),
+                    "give one --chain-id, or one for each --validator");
+            List<Node> nodes = IntStream.range(0, validators.size())
+                    .mapToObj(i -> new Node(chains.get(chains.size() == 1 ? 0 : i), validators.get(i)))
+                    .toList();
+            RelayPlan plan = new RelayPlan(
+                    relay, members.stream().map(this::peerPort).distinct().toList(), nodes, validity());
+            Path home = environment.path(out);
+            try {
+                RelayHome.write(CertificateCommand.openAuthority(environment, ca), plan, environment.random(), home);
+            } catch (IOException e) {
+                throw Text.notWritten(home, e);
+            }
+            result.print(
+                    new Result(relay, home.toString(), plan.chains()),
+                    text -> NewClusterCommand.printRelayHome(text, plan, home));
+            return ExitCode.OK.code();
+        }
+
+        private SocketAddressText peerPort(String member) {
+            return SocketAddressText.parse(member)
+                    .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
+                    .filter(address -> address.port() > 0)
+                    .orElseThrow(() ->
+                            usage("--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
+        }
+    }
+
+    /** {@code raftkms cluster relay renew}. */
+    @Command(
+            name = "renew",
+            description = {
+                "Issue a new key and certificate for a relay. Run it on the machine with the CA key.",
+                "The old certificate stays valid until it expires. If it was stolen, revoke the relay instead."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the files are written",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "the directory is not empty or cannot be written",
+                ExitHelp.TLS + "the CA directory cannot be used"
+            })
+    static final class RelayRenewCommand extends IssuingCommand {
+        @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
+        private String name;
+
+        @Option(
+                names = "--chain-id",
+                required = true,
+                paramLabel = "ID",
+                description = "A chain for which it may ask. Repeat it for each of its chains.")
+        private List<String> chains;
+
+        RelayRenewCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            String relay = nameOf(this, name);
+            chains.forEach(chain -> NewClusterCommand.requireChainId(this, chain));
+            Duration validity = validity();
+            AuthorityDirectory authority = CertificateCommand.openAuthority(environment, ca);
+            Path directory = environment.path(out);
+            RelayIdentity renewed;
+            try {
+                renewed = RelayHome.renew(
+                        authority,
+                        relay,
+                        chains.stream().distinct().toList(),
+                        validity,
+                        environment.random(),
+                        directory);
+            } catch (IOException e) {
+                throw Text.notWritten(directory, e);
+            }
+            result.print(new Result(relay, directory.toString(), renewed.chains()), text -> {
+                text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
+                text.println(
+                        "Copy its files to tls/ in the relay's home, for the relay's user only, and restart the relay.");
+            });
+            return ExitCode.OK.code();
+        }
+    }
+
+    /** Takes the name also as {@code cluster status} shows it, {@code relay:NAME}. */
+    private static String nameOf(BaseCommand command, String given) {
+        String prefix = RelayIdentity.commonName("");
+        String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
+        command.require(
+                RelayIdentity.NAME.matcher(name).matches(), "NAME is 1-32 lower-case letters, digits and hyphens");
+        return name;
+    }
+
+    /** {@code raftkms cluster relay revoke}. */
+    @Command(
+            name = "revoke",
+            description = {
+                "Make all members refuse a relay for good, with every certificate of its name. Run it on any member.",
+                "Its nodes get no signatures until a relay of another name serves them."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "revoked on this member, and on those that answer; the others follow when they are back",
+                ExitHelp.USAGE + "wrong options or arguments, or no member has heard a relay of this name",
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.FILE + "the list of revoked relays cannot be written",
+                ExitHelp.NOT_RUNNING
+            })
+    static final class RelayRevokeCommand extends MemberCommand<RevokeReport> {
+        @Parameters(paramLabel = "NAME", description = "The relay's name, as `cluster status` shows it.")
+        private String name;
+
+        @Option(
+                names = "--unheard",
+                description = "Revoke the name although no member has heard it in the last minutes.")
+        private boolean unheard;
+
+        RelayRevokeCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected RevokeReport ask(MemberConnection connection) {
+            String relay = nameOf(this, name);
+            List<String> heard = connection.status().relays().stream()
+                    .map(RelayReport::name)
+                    .distinct()
+                    .toList();
+            // A mistyped name would leave the stolen certificate valid, and the operator reassured.
+            require(
+                    unheard || heard.contains(relay),
+                    "no member has heard relay " + relay + " in the last minutes"
+                            + (heard.isEmpty() ? "" : ", only " + String.join(", ", heard))
+                            + "; if the name is right, add --unheard");
+            return connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
+        }
+
+        @Override
+        protected void print(RevokeReport report, PrintWriter out) {
+            out.println("relay " + report.name() + " is revoked on " + String.join(", ", report.stored()));
+            if (!report.missing().isEmpty()) {
+                out.println("not yet on " + String.join(", ", report.missing())
+                        + ": each gets it as soon as it answers, and serves the relay until then");
+            }
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.state.PauseCommands.KeysCommand;
+import io.raftkms.signer.service.api.PauseReport;
+import io.raftkms.signer.service.api.PauseRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms pause}. */
+@Command(
+        name = "pause",
+        description = {
+            "Stop keys from signing on all members until they are resumed: an emergency stop or, with --at-height, a"
+                    + " planned halt.",
+            "A pause never weakens an earlier one."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the keys are paused",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED + "no enrolled key matches",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+public final class PauseCommand extends KeysCommand {
+    @Option(
+            names = "--at-height",
+            paramLabel = "H",
+            description = "First height that is not signed; default: stop at once.")
+    private Long atHeight;
+
+    PauseCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected PauseReport ask(MemberConnection connection) {
+        return connection.onLeader(
+                AdminRoute.PAUSE,
+                new PauseRequest(chainId, publicKey, atHeight),
+                file -> "raftkms pause -c " + file + arguments()
+                        + (atHeight == null ? "" : " --at-height " + atHeight));
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.PauseReport;
+import java.io.PrintWriter;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms pause} and {@code resume}. */
+final class PauseCommands {
+    private PauseCommands() {}
+
+    /** Works on one key, on all keys of a chain, or on all keys. */
+    abstract static class KeysCommand extends MemberCommand<PauseReport> {
+        @Option(
+                names = {"--chain-id", "--chain"},
+                paramLabel = "ID",
+                description = "The chain; default: every enrolled key.")
+        protected String chainId;
+
+        @Option(names = "--public-key", paramLabel = "HEX", description = "One key of the chain; default: all of them.")
+        protected String publicKey;
+
+        KeysCommand(Environment environment) {
+            super(environment);
+        }
+
+        /** The same options as command line arguments, to run the command on another member. */
+        final String arguments() {
+            return (chainId == null ? "" : " --chain-id " + Text.shellWord(chainId))
+                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey));
+        }
+
+        @Override
+        protected void print(PauseReport report, PrintWriter out) {
+            for (KeyReport key : report.keys()) {
+                String from = key.pausedFrom() == null ? "" : " from height " + key.pausedFrom() + " on";
+                out.println("chain " + key.chainId() + ", key " + key.address() + ": " + key.state() + from);
+            }
+            if (report.note() != null) {
+                out.println("note: " + report.note());
+            }
+        }
+    }
+}

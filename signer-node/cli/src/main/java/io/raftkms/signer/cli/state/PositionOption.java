@@ -1,0 +1,47 @@
+package io.raftkms.signer.cli.state;
+
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code --height}, {@code --round} and {@code --step} of commands that set a mark. */
+public final class PositionOption {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
+
+    @Option(
+            names = "--height",
+            required = true,
+            paramLabel = "H",
+            description = "New high-water mark: the end of this height, or the given --round and --step.")
+    private long height;
+
+    @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+    private Integer round;
+
+    @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
+    private String step;
+
+    public long height() {
+        return height;
+    }
+
+    /** Null if it was not given. */
+    public Integer round() {
+        if ((round == null) != (step == null)) {
+            throw new ParameterException(command.commandLine(), "--round and --step go together");
+        }
+        return round;
+    }
+
+    /** Null if it was not given. */
+    public String step() {
+        return step;
+    }
+
+    /** The same options as command line arguments, to run the command on another member. */
+    String arguments() {
+        return " --height " + height + (round == null ? "" : " --round " + round + " --step " + step);
+    }
+}

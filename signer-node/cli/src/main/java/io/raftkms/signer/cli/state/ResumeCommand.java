@@ -1,0 +1,36 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.state.PauseCommands.KeysCommand;
+import io.raftkms.signer.service.api.PauseReport;
+import io.raftkms.signer.service.api.ResumeRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import picocli.CommandLine.Command;
+
+/** {@code raftkms resume}. */
+@Command(
+        name = "resume",
+        description = {"Let paused keys sign again, on all members.", "Sealed keys stay sealed."},
+        exitCodeList = {
+            ExitHelp.OK + "the keys are no longer paused",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED + "no enrolled key matches",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+public final class ResumeCommand extends KeysCommand {
+    ResumeCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected PauseReport ask(MemberConnection connection) {
+        return connection.onLeader(
+                AdminRoute.RESUME,
+                new ResumeRequest(chainId, publicKey),
+                file -> "raftkms resume -c " + file + arguments());
+    }
+}

@@ -1,0 +1,523 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.cli.chain.ChainReading;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.recovery.KeyFloor;
+import io.raftkms.signer.cli.recovery.RecoveryFile;
+import io.raftkms.signer.cli.recovery.RecoveryRecord;
+import io.raftkms.signer.cli.state.StateCommand.StateInitCommand;
+import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
+import io.raftkms.signer.cli.state.StateCommand.StateRecoverCommand;
+import io.raftkms.signer.cli.state.StateCommand.StateShowCommand;
+import io.raftkms.signer.cli.state.StateExportCommand.StateVerifyCommand;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.LedgerCommands;
+import io.raftkms.signer.service.api.EnrolRequest;
+import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.LowerRequest;
+import io.raftkms.signer.service.api.MarkReport;
+import io.raftkms.signer.service.api.RecoverReport;
+import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.Console;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms state …}. */
+@Command(
+        name = "state",
+        description = "Enrol keys, hand them over to another signer, and show what was signed.",
+        synopsisSubcommandLabel = "COMMAND",
+        subcommands = {
+            StateInitCommand.class,
+            StateImportCommand.class,
+            StateExportCommand.class,
+            StateVerifyCommand.class,
+            StateConfirmCommand.class,
+            StateRaiseCommand.class,
+            StateLowerCommand.class,
+            StateFreeCommand.class,
+            StateShowCommand.class,
+            StateInspectCommand.class,
+            StateRecoverCommand.class
+        })
+public final class StateCommand extends CommandGroup {
+    /** Prints what {@code state init} and {@code state import} did. */
+    static void print(EnrolmentReport report, PrintWriter out) {
+        out.println(verb(report) + " key " + ConsensusPublicKey.brief(report.publicKey()) + " on chain "
+                + report.chainId());
+        out.println("nothing is signed at or below " + Text.mark(report.mark()));
+        if (report.note() != null) {
+            out.println("note: " + report.note());
+        }
+    }
+
+    private static String verb(EnrolmentReport report) {
+        return switch (report.action()) {
+            case EnrolmentReport.RAISE ->
+                report.already()
+                        ? "already at this position: the high-water mark of"
+                        : report.done() ? "raised the high-water mark of" : "would raise the high-water mark of";
+            case EnrolmentReport.UNSEAL -> report.done() ? "unsealed" : "would unseal";
+            default ->
+                report.already()
+                        ? "already enrolled with the same values:"
+                        : report.done() ? "enrolled" : "would enrol";
+        };
+    }
+
+    /** {@code raftkms state init}. */
+    @Command(
+            name = "init",
+            description = {
+                "Enrol the chain's key: from now on the cluster signs with it, above the mark given here.",
+                "Repeating it with the same values changes nothing."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the key is enrolled",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+                ExitHelp.REFUSED + "the key is enrolled with other values",
+                ExitHelp.NO_LEADER_IN_TIME
+            })
+    static final class StateInitCommand extends MemberCommand<EnrolmentReport> {
+        @Mixin
+        private KeyOption key;
+
+        /** Not marked as required, since picocli's own message for a missing choice does not help. */
+        @ArgGroup
+        private Start start;
+
+        /** The options, one of which must be given. */
+        static final class Start {
+            @ArgGroup(exclusive = false)
+            private NewChain newChain;
+
+            @ArgGroup(exclusive = false)
+            private Floor floor;
+        }
+
+        /** A chain on which the key has never signed. */
+        static final class NewChain {
+            @Option(names = "--new-chain", required = true, description = "The key has never signed on this chain.")
+            private boolean newChain;
+
+            @Option(
+                    names = "--initial-height",
+                    paramLabel = "H",
+                    description = "First height of the new chain; 1 unless given.")
+            private long initialHeight = 1;
+        }
+
+        /** A floor: the key signs only above it. */
+        static final class Floor {
+            @Option(
+                    names = "--height",
+                    required = true,
+                    paramLabel = "H",
+                    description =
+                            "Never sign at or below this height, in any round; with --round and --step: at or below that"
+                                    + " position.")
+            private long height;
+
+            @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+            private Integer round;
+
+            @Option(
+                    names = "--step",
+                    paramLabel = "STEP",
+                    description = "proposal, prevote or precommit, with --round.")
+            private String step;
+        }
+
+        StateInitCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            require(
+                    start != null,
+                    "say where the key starts to sign: --new-chain if it has never signed on this chain, otherwise"
+                            + " --height H with a height that it cannot have reached. If you have the"
+                            + " state file that the old signer wrote last, run this instead: raftkms state import -c FILE"
+                            + key.arguments() + " STATE-FILE");
+            return super.call();
+        }
+
+        @Override
+        protected void check(Configuration configuration) {
+            key.requireConfigured(configuration);
+        }
+
+        @Override
+        protected EnrolmentReport ask(MemberConnection connection) {
+            warnIfHalted(connection.configuration());
+            return connection.onLeader(
+                    AdminRoute.INIT, request(), file -> "raftkms state init -c " + file + arguments());
+        }
+
+        @Override
+        protected void print(EnrolmentReport report, PrintWriter out) {
+            StateCommand.print(report, out);
+        }
+
+        private void warnIfHalted(Configuration configuration) {
+            if (start.floor != null) {
+                Floor floor = start.floor;
+                ChainReading.of(configuration, key.chainId(), List.of(), environment.clock(), this::say)
+                        .warnIfHaltedBelow(
+                                LedgerCommands.usage(
+                                        () -> LedgerCommands.position(floor.height, floor.round, floor.step)),
+                                Optional.empty(),
+                                "In that case import the old signer's state file with --chain-waits.");
+            }
+        }
+
+        private EnrolRequest request() {
+            if (start.newChain != null) {
+                return new EnrolRequest(key.chainId(), key.publicKey(), start.newChain.initialHeight, null, null, null);
+            }
+            require((start.floor.round == null) == (start.floor.step == null), "--round and --step go together");
+            return new EnrolRequest(
+                    key.chainId(), key.publicKey(), null, start.floor.height, start.floor.round, start.floor.step);
+        }
+
+        private String arguments() {
+            if (start.newChain != null) {
+                return key.arguments() + " --new-chain --initial-height " + start.newChain.initialHeight;
+            }
+            Floor floor = start.floor;
+            return key.arguments() + " --height " + floor.height
+                    + (floor.round == null ? "" : " --round " + floor.round + " --step " + floor.step);
+        }
+    }
+
+    /** {@code raftkms state lower}. */
+    @Command(
+            name = "lower",
+            description = {
+                "Lower the high-water mark of a paused key, for a chain that was restarted at a lower height. It asks for"
+                        + " confirmation and for a reason, which is kept in the log.",
+                "Above the new mark, the key signs nothing that conflicts with what it signed before, unless you add"
+                        + " --forget-recent."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "the high-water mark is set",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
+                ExitHelp.REFUSED + "the lowering is refused, or not confirmed",
+                ExitHelp.NO_LEADER_IN_TIME
+            })
+    static final class StateLowerCommand extends MemberCommand<MarkReport> {
+        @Mixin
+        private KeyOption key;
+
+        @Mixin
+        private PositionOption position;
+
+        @Option(
+                names = "--forget-recent",
+                description =
+                        "Also forget what was signed above the new mark: different bytes may then be signed there.")
+        private boolean forgetRecent;
+
+        StateLowerCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void check(Configuration configuration) {
+            key.requireConfigured(configuration);
+            position.round();
+        }
+
+        @Override
+        protected MarkReport ask(MemberConnection connection) {
+            connection.requireLeader(this::line);
+            connection.onLeader(AdminRoute.CHECK_LOWER, request(null), this::line);
+            return connection.onLeader(AdminRoute.LOWER, request(confirm()), this::line);
+        }
+
+        private LowerRequest request(String reason) {
+            return new LowerRequest(
+                    key.chainId(),
+                    key.publicKey(),
+                    position.height(),
+                    position.round(),
+                    position.step(),
+                    forgetRecent,
+                    reason);
+        }
+
+        /** The same command for another member's configuration file. */
+        private String line(String file) {
+            return "raftkms state lower -c " + file + key.arguments() + position.arguments()
+                    + (forgetRecent ? " --forget-recent" : "");
+        }
+
+        @Override
+        protected void print(MarkReport report, PrintWriter out) {
+            out.println("the high-water mark on chain " + report.chainId() + " is " + Text.mark(report.mark())
+                    + "; above it " + report.binding() + " reservations still apply");
+        }
+
+        /** Asks the operator for the reason. There is no option for it, so that no script can lower a mark. */
+        private String confirm() {
+            TerminalQuestion question = new TerminalQuestion(MessageCode.LOWER_NOT_CONFIRMED, null);
+            Console console = question.console();
+            console.printf("Heights above the new high-water mark can be signed again on chain %s.%n", key.chainId());
+            question.require(key.chainId(), "Type the chain's id to continue: ", "the chain's id");
+            if (forgetRecent) {
+                console.printf("What was signed there is forgotten: different bytes may be signed instead.%n");
+                question.require(
+                        "forget",
+                        "Type \"forget\" if the chain has no signature of the key above the new mark: ",
+                        "\"forget\"");
+            }
+            String reason = console.readLine("Reason, for the log: ");
+            if (reason == null || reason.isBlank()) {
+                throw new CommandException(MessageCode.LOWER_NOT_CONFIRMED, "no reason was given");
+            }
+            return reason;
+        }
+    }
+
+    /** {@code raftkms state show}. */
+    @Command(
+            name = "show",
+            description = "Show every enrolled key and its high-water mark, as the running member has applied them.",
+            exitCodeList = {
+                ExitHelp.OK + "shown",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING
+            })
+    static final class StateShowCommand extends MemberCommand<LedgerReport> {
+        StateShowCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected LedgerReport ask(MemberConnection connection) {
+            return connection.ledger();
+        }
+
+        @Override
+        protected void print(LedgerReport report, PrintWriter out) {
+            out.println("ledger of member " + report.self() + " at index " + report.appliedIndex() + ", hash "
+                    + report.hash());
+            if (report.keys().isEmpty()) {
+                out.println("no key is enrolled");
+            }
+            for (KeyReport key : report.keys()) {
+                out.println();
+                out.println("chain        " + key.chainId());
+                out.println("key          " + key.keyType() + " " + key.publicKey());
+                out.println("address      " + key.address());
+                String from = key.pausedFrom() == null ? "" : " from height " + key.pausedFrom() + " on";
+                out.println("state        " + key.state() + from + ", " + key.enrolment());
+                out.println("mark         " + Text.mark(key.mark())
+                        + (key.unconfirmed() == null ? "" : "; the chain has not confirmed it yet"));
+                out.println("reservations " + key.reservations() + " kept with their bytes");
+                if (key.guesses() != null) {
+                    key.guesses()
+                            .forEach(guess -> out.println("guessed      " + Text.mark(guess.at()) + " by member "
+                                    + guess.member() + ": may have been signed"));
+                }
+                if (key.lowering() != null) {
+                    out.println("lowered      from " + Text.mark(key.lowering().from()) + " to "
+                            + Text.mark(key.lowering().to()) + ": "
+                            + key.lowering().reason());
+                }
+            }
+        }
+    }
+
+    /** {@code raftkms state recover}. */
+    @Command(
+            name = "recover",
+            description = {
+                "Enrol a lost cluster's keys in the new cluster, whose homes raftkms cluster recover created. Run it on the"
+                        + " new leader.",
+                "Every key starts paused and signs only above its floor; a sealed key stays sealed. If the command was"
+                        + " interrupted, run it again."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "all keys of the file are enrolled",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.CONFIGURATION
+                        + "the configuration has errors, or lacks a key of the file: the others are enrolled",
+                ExitHelp.FILE + "the file is missing or cannot be read",
+                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
+                ExitHelp.FOREIGN + "the file belongs to another cluster",
+                ExitHelp.REFUSED + "the file was changed, or a key is enrolled with other values",
+                ExitHelp.NO_LEADER_IN_TIME
+            })
+    static final class StateRecoverCommand extends BaseCommand {
+        private static final Duration LIMIT = Duration.ofSeconds(60);
+        /** Number of keys in one call, well below the limit for its body. */
+        private static final int AT_ONCE = 200;
+
+        @Mixin
+        private ConfigurationOption config;
+
+        @Parameters(paramLabel = "FILE", description = "recovery.json, from beside the new homes.")
+        private Path file;
+
+        @Mixin
+        private ResultOption result;
+
+        StateRecoverCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            Configuration configuration = config.configuration();
+            RecoveryRecord record = read(environment.path(file));
+            List<RecoverReport.Key> keys = new ArrayList<>();
+            try (MemberConnection connection = new MemberConnection(configuration, err())) {
+                for (int from = 0; from < record.keys().size(); from += AT_ONCE) {
+                    List<KeyFloor> some = record.keys()
+                            .subList(
+                                    from, Math.min(from + AT_ONCE, record.keys().size()));
+                    keys.addAll(recover(connection, record.newClusterId(), some).keys());
+                }
+            }
+            RecoverReport report = new RecoverReport(keys);
+            result.print(report, out -> print(report, configuration, out));
+            List<RecoverReport.Key> leftOut =
+                    keys.stream().filter(key -> key.leftOut() != null).toList();
+            leftOut.forEach(key -> err().println(MessageCode.CONFIGURATION_NO_KEY.code() + " key "
+                    + ConsensusPublicKey.brief(key.publicKey()) + " of chain " + key.chainId() + " is not enrolled: "
+                    + key.leftOut()));
+            return (leftOut.isEmpty() ? ExitCode.OK : ExitCode.CONFIGURATION).code();
+        }
+
+        private RecoverReport recover(MemberConnection connection, String clusterId, List<KeyFloor> keys) {
+            return connection.onLeader(
+                    AdminRoute.RECOVER,
+                    new RecoverRequest(
+                            clusterId,
+                            keys.stream()
+                                    .map(key -> new RecoverRequest.Key(
+                                            key.chainId(),
+                                            key.keyType(),
+                                            key.publicKey(),
+                                            key.floorHeight(),
+                                            key.sealed(),
+                                            key.floorWithin()))
+                                    .toList()),
+                    LIMIT,
+                    other -> "raftkms state recover -c " + other + " " + Text.shellWord(file));
+        }
+
+        private static RecoveryRecord read(Path path) {
+            try {
+                return RecoveryFile.decode(Files.readAllBytes(path));
+            } catch (IOException e) {
+                throw Text.notRead(path, e);
+            } catch (IllegalArgumentException e) {
+                throw new CommandException(MessageCode.RECOVERY_FILE_REFUSED, path + ": " + e.getMessage(), e);
+            }
+        }
+
+        private static void print(RecoverReport report, Configuration configuration, PrintWriter out) {
+            for (RecoverReport.Key key : report.keys()) {
+                out.println("chain " + key.chainId() + ", key " + ConsensusPublicKey.brief(key.publicKey()) + ": "
+                        + (key.leftOut() != null
+                                ? "left out"
+                                : key.state() + (key.already() ? " already" : "") + ", nothing at or below "
+                                        + Text.mark(key.mark()) + " is signed"));
+            }
+            out.println(RecoveryRecord.WARNING);
+            out.println("When every old member is destroyed or fenced for good:");
+            report.keys().stream()
+                    .filter(key -> "paused".equals(key.state()))
+                    .map(RecoverReport.Key::chainId)
+                    .distinct()
+                    .forEach(chain -> out.println("  raftkms resume -c " + Text.shellWord(configuration.file())
+                            + " --chain-id " + Text.shellWord(chain)));
+        }
+    }
+
+    /** {@code --chain-id} and {@code --public-key}, for commands that work on one key. */
+    static final class KeyOption {
+        @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain.")
+        private String chainId;
+
+        @Option(
+                names = "--public-key",
+                paramLabel = "HEX",
+                description = "Which key, where the chain has several; `raftkms softsign show` prints it.")
+        private String publicKey;
+
+        String chainId() {
+            return chainId;
+        }
+
+        /** Fails if the configuration has no such chain, naming those that it has. */
+        void requireConfigured(Configuration configuration) {
+            List<String> chains =
+                    configuration.chains().stream().map(ChainSettings::id).toList();
+            if (!chains.contains(chainId)) {
+                throw new CommandException(
+                        MessageCode.CHAIN_NOT_CONFIGURED,
+                        configuration.file() + " has no chain " + chainId + "; it has " + String.join(", ", chains)
+                                + Text.meant(chainId, chains));
+            }
+        }
+
+        /** Null if the option was not given, which is enough for a chain with one key. */
+        String publicKey() {
+            return publicKey;
+        }
+
+        /** The key in a ledger; empty if it is not enrolled, or if the options fit several keys. */
+        Optional<KeyReport> in(LedgerReport ledger) {
+            List<KeyReport> meant = ledger.keys().stream()
+                    .filter(one -> one.chainId().equals(chainId))
+                    .filter(one -> publicKey == null
+                            ? !one.state().equals("sealed")
+                            : one.publicKey().equalsIgnoreCase(publicKey))
+                    .toList();
+            return meant.size() == 1 ? Optional.of(meant.get(0)) : Optional.empty();
+        }
+
+        /** The same options as command line arguments, to run the command on another member. */
+        String arguments() {
+            return " --chain-id " + Text.shellWord(chainId)
+                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey));
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.StateCommand.KeyOption;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.ConfirmReport;
+import io.raftkms.signer.service.api.ConfirmRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms state confirm}. */
+@Command(
+        name = "confirm",
+        description = {
+            "Confirm the high-water mark of a key by reading the chain. This takes about two blocks, and works while the"
+                    + " validator is jailed or its node asks only for nil votes.",
+            "A chain with rpc in its configuration does not need this command: the leader reads that chain by itself."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the mark is confirmed",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.WRONG_PLACE + "the member is not running, or the leader runs an older version",
+            ExitHelp.REFUSED + "the mark was not confirmed in time, or the key is paused, sealed or not enrolled",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
+    @Mixin
+    private KeyOption key;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "Read the chain from this RPC address, such as http://HOST:26657. The leader must be able to"
+                    + " reach it. Use a node that you trust. May be repeated.")
+    private List<String> rpc = List.of();
+
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait at most about this long; 60 unless given.")
+    private int seconds = 60;
+
+    StateConfirmCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        key.requireConfigured(configuration);
+    }
+
+    /** Each call waits a few seconds on the leader, and gives the addresses to a new leader too. */
+    @Override
+    protected ConfirmReport ask(MemberConnection connection) {
+        long deadline = System.nanoTime() + Duration.ofSeconds(seconds).toNanos();
+        String said = "";
+        while (true) {
+            ConfirmReport report = connection.onLeader(
+                    AdminRoute.CONFIRM, new ConfirmRequest(key.chainId(), key.publicKey(), rpc), this::line);
+            if (report.confirmed()) {
+                return report;
+            }
+            if (System.nanoTime() - deadline >= 0) {
+                throw new CommandException(
+                        MessageCode.NOT_CONFIRMED_IN_TIME,
+                        "chain " + key.chainId() + " has not confirmed the high-water mark yet: " + report.waiting());
+            }
+            if (!said.equals(report.waiting())) {
+                said = report.waiting();
+                say("waiting: " + said);
+            }
+        }
+    }
+
+    private String line(String file) {
+        return "raftkms state confirm -c " + file + key.arguments()
+                + rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
+    }
+
+    @Override
+    protected void print(ConfirmReport report, PrintWriter out) {
+        out.println("the high-water mark on chain " + report.chainId() + " is confirmed: the key signs above "
+                + Text.mark(report.mark()));
+    }
+}

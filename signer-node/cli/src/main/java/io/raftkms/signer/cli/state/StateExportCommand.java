@@ -1,0 +1,325 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.cli.certificate.CertificateCommand;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.StateCommand.KeyOption;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.ExportReport;
+import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.export.Bundle;
+import io.raftkms.signer.service.export.ExportFormat;
+import io.raftkms.signer.service.export.SignedBundle;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms state export}. */
+@Command(
+        name = "export",
+        description = {
+            "Export what was signed. With --final, the key is first sealed for good: it can no longer sign here, and"
+                    + " another signer can continue from the file.",
+            "Without --final, only a bundle is written, which no signer accepts as a state file."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the file is written",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.FILE + "the output file exists or cannot be written",
+            ExitHelp.KEY + "the key cannot sign now",
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED + "the export is refused, or nobody confirmed that the key is to be sealed",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class StateExportCommand extends BaseCommand {
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private KeyOption key;
+
+    @Option(
+            names = "--format",
+            paramLabel = "FORMAT",
+            description = "filepv (CometBFT's priv_validator_state.json), tmkms, or bundle (signed, all keys);"
+                    + " filepv with --final, else bundle.")
+    private String format;
+
+    @Option(names = "--final", description = "First seal the key for good: it can no longer sign here.")
+    private boolean last;
+
+    @Option(names = "--yes", description = "Seal the key without asking.")
+    private boolean yes;
+
+    @Option(
+            names = "--accept-unconfirmed",
+            description = "Export a mark that the chain has not confirmed. Give this only if you know that the key has"
+                    + " signed nothing above the mark.")
+    private boolean acceptUnconfirmed;
+
+    @Option(
+            names = "--out",
+            required = true,
+            paramLabel = "FILE",
+            description = "Output file, created with mode 0600; must not exist.")
+    private Path out;
+
+    @Mixin
+    private ResultOption result;
+
+    StateExportCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        Configuration configuration = config.configuration();
+        requireKnown(configuration);
+        ExportFormat form = form();
+        Path file = environment.path(out);
+        requireNew(file);
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            connection.awaitLeader();
+            if (last) {
+                confirm(connection);
+            }
+            ExportReport report = connection.onLeader(
+                    AdminRoute.EXPORT,
+                    new ExportRequest(key.chainId(), key.publicKey(), form.toString(), last, acceptUnconfirmed),
+                    other -> line(other, form));
+            write(file, report);
+            Written written = new Written(
+                    file.toString(),
+                    report.format(),
+                    report.chainId(),
+                    report.publicKey(),
+                    report.mark(),
+                    report.sealed(),
+                    report.already(),
+                    report.note());
+            result.print(written, to -> print(written, to));
+        }
+        return ExitCode.OK.code();
+    }
+
+    /** Accepts a chain that is no longer in the configuration if its key is still enrolled. */
+    private void requireKnown(Configuration configuration) {
+        try {
+            key.requireConfigured(configuration);
+        } catch (CommandException notConfigured) {
+            if (!isEnrolled(configuration)) {
+                throw notConfigured;
+            }
+        }
+    }
+
+    private boolean isEnrolled(Configuration configuration) {
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            return connection.ledger().keys().stream()
+                    .anyMatch(one -> one.chainId().equals(key.chainId()));
+        } catch (CommandException noAnswer) {
+            return false;
+        }
+    }
+
+    private String line(String configuration, ExportFormat form) {
+        return "raftkms state export -c " + configuration + key.arguments() + " --format " + form
+                + (last ? " --final" : "") + (yes ? " --yes" : "") + (acceptUnconfirmed ? " --accept-unconfirmed" : "")
+                + " --out " + Text.shellWord(out);
+    }
+
+    private ExportFormat form() {
+        if (format == null) {
+            return last ? ExportFormat.FILEPV : ExportFormat.BUNDLE;
+        }
+        ExportFormat form = ExportFormat.named(format)
+                .orElseThrow(() -> usage("--format is one of " + ExportFormat.names() + ", not " + format));
+        if (form.readByOtherSigners() && !last) {
+            throw new CommandException(
+                    MessageCode.EXPORT_NOT_FINAL, "the key of chain " + key.chainId() + " can still sign here");
+        }
+        return form;
+    }
+
+    /** Checked before anything is sealed. */
+    private static void requireNew(Path file) {
+        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new CommandException(MessageCode.FILE_EXISTS, file + " exists and is not overwritten");
+        }
+        if (file.getParent() == null || !Files.isWritable(file.getParent())) {
+            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file.getParent() + " is not a directory");
+        }
+    }
+
+    private void confirm(MemberConnection connection) {
+        connection.ledger().keys().stream()
+                .filter(one ->
+                        one.chainId().equals(key.chainId()) && one.state().equals("sealed"))
+                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at " + Text.mark(one.mark())
+                        + ": never give files from the same seal to two signers"));
+        if (yes) {
+            return;
+        }
+        TerminalQuestion question = new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes");
+        Console console = question.console();
+        console.printf("Once it is sealed, the key of chain %s can no longer sign on any member.%n", key.chainId());
+        console.printf("To use it here again, you need the next signer's state file, from above the seal.%n");
+        question.require(key.chainId(), "Type the chain's id to continue: ", "the chain's id");
+    }
+
+    private void write(Path file, ExportReport report) {
+        try {
+            DurableFiles.create(file, report.content());
+        } catch (FileAlreadyExistsException e) {
+            throw new CommandException(MessageCode.FILE_EXISTS, file + " exists and is not overwritten", e);
+        } catch (IOException e) {
+            try {
+                Files.deleteIfExists(file);
+            } catch (IOException stays) {
+                say("warning: " + file + " holds a part of the export: remove it");
+            }
+            String then = report.sealed() ? "; the key is sealed, and the same command gives the file again" : "";
+            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file + ": " + Text.reason(e) + then, e);
+        }
+    }
+
+    private static void print(Written report, PrintWriter to) {
+        to.println(report.file() + ": " + report.format() + " of chain " + report.chainId()
+                + (report.mark() == null ? "" : ", mark " + Text.mark(report.mark())));
+        to.println(
+                report.sealed()
+                        ? "the key " + ConsensusPublicKey.brief(report.publicKey())
+                                + " is sealed: it can no longer sign here"
+                        : "the key can still sign here: do not use the file for another signer");
+        if (report.sealed() && report.format().equals(ExportFormat.FILEPV.toString())) {
+            to.println(
+                    "Replace the node's data/priv_validator_state.json with this file before the node gets the key: its own"
+                            + " file is outdated, and with that one it can double-sign.");
+        }
+        if (report.note() != null) {
+            to.println("note: " + report.note());
+        }
+    }
+
+    /** The report, without the file's content. */
+    record Written(
+            String file,
+            String format,
+            String chainId,
+            String publicKey,
+            LedgerReport.Mark mark,
+            boolean sealed,
+            boolean already,
+            String note) {}
+
+    /** {@code raftkms state verify}. */
+    @Command(
+            name = "verify",
+            description =
+                    "Check a bundle of state export against the CA certificate of its cluster, and show what is in it. Works offline.",
+            exitCodeList = {
+                ExitHelp.OK + "a member of the cluster signed it, and nothing was changed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.FILE + "a file is missing or unreadable",
+                ExitHelp.TLS + "the CA certificate cannot be used",
+                ExitHelp.REFUSED + "it is not a bundle of this cluster, or it was changed"
+            })
+    static final class StateVerifyCommand extends BaseCommand {
+        @Parameters(paramLabel = "BUNDLE", description = "File that state export --format bundle wrote.")
+        private Path bundle;
+
+        @Option(names = "--ca", required = true, paramLabel = "CA.pem", description = "The cluster's CA certificate.")
+        private Path ca;
+
+        @Mixin
+        private ResultOption result;
+
+        StateVerifyCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        public Integer call() {
+            byte[] content = read(environment.path(bundle));
+            X509Certificate authority = CertificateCommand.authority(environment.path(ca));
+            try {
+                Bundle held = SignedBundle.verify(content, authority);
+                Verified verified = new Verified(
+                        held.clusterId(),
+                        held.member(),
+                        held.madeAt(),
+                        held.index(),
+                        held.ledgerHash(),
+                        held.keys(),
+                        held.state().keys().stream()
+                                .filter(key -> key.doubt().isPresent())
+                                .map(key -> key.key().chainId())
+                                .distinct()
+                                .toList());
+                result.print(verified, out -> print(verified, out));
+                return ExitCode.OK.code();
+            } catch (IllegalArgumentException e) {
+                throw new CommandException(MessageCode.BUNDLE_REFUSED, bundle + ": " + e.getMessage(), e);
+            }
+        }
+
+        private static byte[] read(Path file) {
+            try (InputStream in = Files.newInputStream(file)) {
+                return in.readNBytes(SignedBundle.MAX_BYTES + 1);
+            } catch (NoSuchFileException e) {
+                throw new CommandException(MessageCode.FILE_MISSING, file + " does not exist", e);
+            } catch (IOException e) {
+                throw new CommandException(MessageCode.FILE_UNREADABLE, file + ": " + Text.reason(e), e);
+            }
+        }
+
+        private static void print(Verified bundle, PrintWriter out) {
+            out.println("bundle of member " + bundle.member() + " of cluster " + bundle.clusterId() + ", made at "
+                    + bundle.madeAt());
+            out.println("ledger at index " + bundle.index() + ", hash " + bundle.ledgerHash());
+            for (Bundle.Key key : bundle.keys()) {
+                out.println("chain " + key.chainId() + ", key " + key.address() + ", mark " + key.mark() + ": "
+                        + key.use());
+            }
+            bundle.unconfirmedChains()
+                    .forEach(chain -> out.println(
+                            "chain " + chain + " had not confirmed its mark: the key may have signed above it"));
+        }
+
+        /** What {@code --json} prints: the bundle without the encoded ledger. */
+        record Verified(
+                String clusterId,
+                String member,
+                String madeAt,
+                long index,
+                String ledgerHash,
+                List<Bundle.Key> keys,
+                List<String> unconfirmedChains) {}
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.StateCommand.KeyOption;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.FreeReport;
+import io.raftkms.signer.service.api.FreeRequest;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.Console;
+import java.io.PrintWriter;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkms state free}. */
+@Command(
+        name = "free",
+        description = {
+            "Let the key sign another vote where a member had guessed one and then died. Needed only if the whole chain"
+                    + " waits for this vote: otherwise the validator just misses it.",
+            "The member usually returns the guess by itself when it runs again. If it does not, run this command on that"
+                    + " member while it leads. Then restart the validator node, so that it asks again."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "no guessed vote is left",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED
+                    + "it is not certain that the vote was not signed, or not confirmed, or another member leads",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class StateFreeCommand extends MemberCommand<FreeReport> {
+    @Mixin
+    private KeyOption key;
+
+    StateFreeCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        key.requireConfigured(configuration);
+    }
+
+    @Override
+    protected FreeReport ask(MemberConnection connection) {
+        LedgerReport ledger = connection.ledger();
+        boolean open = ledger.keys().stream()
+                .filter(one -> one.chainId().equals(key.chainId()) && one.guesses() != null)
+                .flatMap(one -> one.guesses().stream())
+                .anyMatch(guess -> guess.member().equals(ledger.self()));
+        if (open) {
+            TerminalQuestion question = new TerminalQuestion(MessageCode.FREE_REFUSED, null);
+            Console console = question.console();
+            console.printf(
+                    "If this member's disk was ever restored from a backup, or copied, the key can sign twice.%n");
+            question.require("never", "Type \"never\" if neither was done since the member died: ", "\"never\"");
+        }
+        return connection.call(AdminRoute.FREE, new FreeRequest(key.chainId(), key.publicKey()));
+    }
+
+    @Override
+    protected void print(FreeReport report, PrintWriter out) {
+        if (report.freed().isEmpty()) {
+            out.println("no guessed vote was left on chain " + report.chainId());
+        }
+        report.freed()
+                .forEach(at -> out.println(
+                        "any vote can be signed again at " + Text.mark(at) + "; now restart the validator node"));
+    }
+}

@@ -1,0 +1,132 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.cli.chain.ChainReading;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.state.StateCommand.KeyOption;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.LedgerCommands;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.MarkReport;
+import io.raftkms.signer.service.api.RaiseRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.PrintWriter;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms state raise}. */
+@Command(
+        name = "raise",
+        description = {
+            "Raise the high-water mark of an enrolled key: it then signs nothing new at or below the mark. Earlier"
+                    + " signatures are not forgotten.",
+            "With --chain-waits and without --height, find the height at which the chain is halted, show it, and ask."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the high-water mark is set",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
+            ExitHelp.REFUSED
+                    + "the high-water mark is already higher, the key is sealed or not enrolled, or the chain does not wait",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class StateRaiseCommand extends MemberCommand<MarkReport> {
+    @Mixin
+    private KeyOption key;
+
+    @Option(
+            names = "--height",
+            paramLabel = "H",
+            description = "New high-water mark: the end of this height, or the given --round and --step.")
+    private Long height;
+
+    @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+    private Integer round;
+
+    @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
+    private String step;
+
+    @Mixin
+    private WaitingChain.Options chainWaits;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "Also read the chain from this RPC address, such as http://HOST:26657. May be repeated.")
+    private List<URI> rpc = List.of();
+
+    StateRaiseCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        require(height != null || chainWaits.given(), "give --height, or --chain-waits if the chain is halted");
+        require((round == null) == (step == null), "--round and --step go together");
+        require(round == null || height != null, "--round and --step need --height");
+        key.requireConfigured(configuration);
+    }
+
+    @Override
+    protected MarkReport ask(MemberConnection connection) {
+        Configuration configuration = connection.configuration();
+        ChainReading chain = ChainReading.of(configuration, key.chainId(), rpc, environment.clock(), this::say);
+        Optional<KeyReport> enrolled = key.in(connection.ledger());
+        if (chainWaits.given()) {
+            WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
+            HeightRoundStep floor = height != null
+                    ? position()
+                    : HeightRoundStep.endOf(waiting.height().orElseThrow(this::noHeight) - 1);
+            enrolled.ifPresent(one -> waiting.check(floor, reached(one), one.address()));
+            if (height == null) {
+                waiting.ask(floor.nextHeight());
+            }
+            return waiting.raise(floor);
+        }
+        HeightRoundStep mark = position();
+        chain.warnIfHaltedBelow(
+                mark, enrolled.map(KeyReport::address), "In that case give --chain-waits, not --height.");
+        return connection.onLeader(
+                AdminRoute.RAISE,
+                RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
+                file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
+    }
+
+    /** A vote that was guessed here may have been signed here. */
+    private static HeightRoundStep reached(KeyReport key) {
+        return (key.guesses() == null
+                        ? key.mark()
+                        : key.guesses().get(key.guesses().size() - 1).at())
+                .position();
+    }
+
+    private HeightRoundStep position() {
+        return LedgerCommands.usage(() -> LedgerCommands.position(height, round, step));
+    }
+
+    private CommandException noHeight() {
+        return WaitingChain.notWaiting("nothing shows that chain " + key.chainId()
+                + " is halted: no request of its node was refused, and no RPC address shows a halt");
+    }
+
+    @Override
+    protected void print(MarkReport report, PrintWriter out) {
+        out.println("nothing is signed at or below " + Text.mark(report.mark()) + " on chain " + report.chainId());
+        if (report.note() != null) {
+            out.println("note: " + report.note());
+        }
+        if (chainWaits.given()) {
+            out.println(WaitingChain.RESTART);
+        }
+    }
+}

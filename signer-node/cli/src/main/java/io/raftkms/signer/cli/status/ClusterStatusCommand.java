@@ -1,0 +1,98 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.ConfigurationPaths;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** {@code raftkms cluster status}. */
+@Command(
+        name = "status",
+        description = {
+            "Show the cluster as one running member sees it; any member will do.",
+            "The first line is READY if the cluster is healthy and any chain can sign, else NOT READY with the cause and"
+                    + " the next command. The second line says how many chains sign, and the third whether the cluster is"
+                    + " healthy. Each chain has a line with its state and, if it does not sign, the cause and what to do."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "shown, whether ready or not; with --health: healthy; with --chain-id: the chain signs",
+            ExitHelp.USAGE + "wrong options or arguments, or an unknown chain",
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.FOUND + "with --health: not healthy; with --chain-id: the chain does not sign"
+        })
+public final class ClusterStatusCommand extends BaseCommand {
+    @Spec
+    private CommandSpec command;
+
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
+    @Option(
+            names = "--health",
+            description = "Show only whether the cluster is healthy, and exit with 25 if it is not.")
+    private boolean health;
+
+    @Option(
+            names = "--chain-id",
+            paramLabel = "ID",
+            description = "Show only this chain, and exit with 25 if it does not sign.")
+    private String chainId;
+
+    ClusterStatusCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() {
+        if (health && chainId != null) {
+            throw new ParameterException(command.commandLine(), "give either --health or --chain-id");
+        }
+        Configuration configuration = config.configuration();
+        ClusterReport report;
+        try (MemberConnection connection = new MemberConnection(configuration, err())) {
+            report = connection.status();
+        }
+        if (health) {
+            print(report.health(), List.of(StatusText.health(report)), configuration);
+            return (report.health().healthy() ? ExitCode.OK : ExitCode.FOUND).code();
+        }
+        if (chainId != null) {
+            ChainStatus chain = report.chain(chainId).orElseThrow(() -> unknownChain(report));
+            print(chain, StatusText.of(report, chain), configuration);
+            return (chain.signs() ? ExitCode.OK : ExitCode.FOUND).code();
+        }
+        print(report, StatusText.of(report), configuration);
+        return ExitCode.OK.code();
+    }
+
+    private ParameterException unknownChain(ClusterReport report) {
+        List<String> known = report.chains().stream().map(ChainStatus::chainId).toList();
+        return new ParameterException(
+                command.commandLine(), "the cluster has no chain " + chainId + Text.meant(chainId, known));
+    }
+
+    /** A member of an older release does not put its configuration file into its advice. */
+    private void print(Object json, List<String> lines, Configuration configuration) {
+        String file = configuration.file().toString();
+        result.print(json, out -> lines.forEach(line -> out.println(ConfigurationPaths.fill(line, file))));
+    }
+}

@@ -1,0 +1,239 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.MemberPlace;
+import io.raftkms.signer.service.report.NotReady;
+import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.service.report.UnusedKey;
+import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The text of {@code cluster status}.
+ *
+ * <p>Released copies of {@code upgrade.sh} and of the pods' script read some of it: the first line {@code READY}, the third
+ * line, warnings that begin with {@code WARNING: member}, and the table from {@code MEMBER} to the next empty line.
+ */
+final class StatusText {
+    private StatusText() {}
+
+    /** The whole status. */
+    static List<String> of(ClusterReport report) {
+        List<String> lines = new ArrayList<>();
+        lines.add(report.unready().map(NotReady::line).orElse("READY"));
+        lines.add(report.summary().sentence());
+        lines.add(health(report));
+        lines.addAll(warnings(report));
+        lines.add("");
+        List<ChainStatus> chains = report.chains();
+        lines.addAll(ChainTable.lines(chains));
+        lines.add("");
+        lines.add("cluster " + report.clusterId() + ", asked member " + report.self() + ", term " + report.term()
+                + ", committed " + report.commitIndex() + ", applied " + report.appliedIndex());
+        lines.add("");
+        lines.addAll(members(report));
+        addPlaces(report, lines);
+        lines.add("");
+        lines.addAll(links(chains));
+        lines.add("");
+        lines.addAll(keys(report.keys()));
+        addShares(report, lines);
+        return lines;
+    }
+
+    /** The status of one chain, with its links and keys. */
+    static List<String> of(ClusterReport report, ChainStatus chain) {
+        List<String> lines = new ArrayList<>(List.of(chain.sentence(), ""));
+        lines.addAll(ChainTable.lines(List.of(chain), same -> List.of()));
+        lines.add("");
+        lines.addAll(links(List.of(chain)));
+        lines.add("");
+        lines.addAll(keys(report.keys().stream()
+                .filter(key -> key.chainId().equals(chain.chainId()))
+                .toList()));
+        return lines;
+    }
+
+    /** {@code HEALTHY: …}, or {@code NOT HEALTHY: CAUSE: COMMAND}. */
+    static String health(ClusterReport report) {
+        return report.health()
+                .fault()
+                .map(why -> "NOT HEALTHY: " + why.cause() + ": " + why.next())
+                .orElseGet(() -> "HEALTHY: " + report.leader() + " leads, and "
+                        + report.answering().size() + " of " + report.members().size() + " members answer");
+    }
+
+    /** What needs attention soon, although votes may be signed now. */
+    static List<String> warnings(ClusterReport report) {
+        List<String> lines = new ArrayList<>();
+        // These can be alarms, and top shows only the first lines.
+        report.answering().stream()
+                .filter(member -> member.facts().commits() != null)
+                .forEach(member -> lines.addAll(member.facts().commits()));
+        report.verdict().warnings().forEach(warning -> lines.add("WARNING: " + warning));
+        for (ClusterReport.Member member : report.answering()) {
+            MemberFacts facts = member.facts();
+            String begin = "WARNING: member " + member.name() + ": ";
+            // Members of older versions do not report all of these.
+            if (facts.certificate() != null && facts.certificate().warning() != null) {
+                lines.add(begin + facts.certificate().warning());
+            }
+            if (facts.disk() != null && facts.disk().warning() != null) {
+                lines.add(begin + facts.disk().warning());
+            }
+            if (facts.warnings() != null) {
+                facts.warnings().forEach(warning -> lines.add(begin + warning));
+            }
+        }
+        // Enrolled keys that no member signs with. Nothing depends on them.
+        for (UnusedKey key : report.unusedKeys()) {
+            lines.add(
+                    "UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
+                            + ", and no member that answers has it. If the chain has ended or has a new id, retire the key there:");
+            lines.add("  " + key.retirement("FILE"));
+        }
+        return lines;
+    }
+
+    static List<String> members(ClusterReport report) {
+        Table members =
+                new Table("%-10s %-10s %-16s %-8s %-7s %s", "MEMBER", "ROLE", "ADDRESS", "HEARD", "BEHIND", "VERSION");
+        for (ClusterReport.Member member : report.members()) {
+            MemberFacts facts = member.facts();
+            members.row(
+                    member.name(),
+                    role(member),
+                    member.address(),
+                    heard(member),
+                    member.behind(),
+                    facts == null ? null : facts.version());
+        }
+        for (RelayReport relay : report.relays()) {
+            members.row(
+                    relay.title(),
+                    relay.reachable() ? "relay" : "no answer",
+                    relay.address(),
+                    relay.heardMs() + " ms",
+                    null,
+                    relay.version());
+        }
+        return members.lines();
+    }
+
+    private static List<String> links(List<ChainStatus> chains) {
+        Table links = new Table(
+                "%-10s %-10s %-12s %-12s %-24s %-6s %-8s %-16s %s",
+                "LINK OF", "STATE", "CHAIN", "HOST", "VALIDATOR", "FOR", "AWAY", "ASKED", "ERROR");
+        for (ChainStatus chain : chains) {
+            for (ChainStatus.Link link : chain.links()) {
+                links.row(
+                        link.holder(),
+                        link.state(),
+                        chain.chainId(),
+                        link.host(),
+                        link.validator(),
+                        link.sinceSeconds() + " s",
+                        away(link),
+                        link.lastAsked(),
+                        link.lastError());
+            }
+        }
+        return links.lines();
+    }
+
+    private static List<String> keys(List<KeyReport> all) {
+        Table keys = new Table("%-16s %-10s %-41s %-18s %s", "KEY OF", "STATE", "ADDRESS", "MARK", "");
+        for (KeyReport key : all) {
+            String note = key.pausedFrom() == null ? "" : "from height " + key.pausedFrom() + " on";
+            keys.row(key.chainId(), key.state(), key.address(), Text.mark(key.mark()), note);
+        }
+        return keys.lines();
+    }
+
+    /** For each threshold key who has which share, and how many more members may fail. */
+    private static void addShares(ClusterReport report, List<String> lines) {
+        Map<String, Map<String, ShareFacts>> byKey = new LinkedHashMap<>();
+        for (ClusterReport.Member member : report.members()) {
+            for (ShareFacts key : member.facts() == null
+                    ? List.<ShareFacts>of()
+                    : member.facts().shares()) {
+                byKey.computeIfAbsent(key.publicKey(), any -> new LinkedHashMap<>())
+                        .put(member.name(), key);
+            }
+        }
+        List<ClusterReport.Member> voters = report.members().stream()
+                .filter(member -> !member.role().equals("listener"))
+                .toList();
+        long beyondMajority =
+                voters.stream().filter(ClusterReport.Member::reachable).count() - (voters.size() / 2 + 1);
+        byKey.forEach((publicKey, members) -> {
+            ShareFacts best = Collections.max(
+                    members.values(), Comparator.comparing(key -> key.fitting().size()));
+            long spare = Math.min(best.fitting().size() - best.threshold(), beyondMajority);
+            lines.add("key " + ConsensusAddress.of(ConsensusPublicKey.ofHex(publicKey)) + ": any " + best.threshold()
+                    + " shares sign, " + best.fitting().size() + " answer and fit: "
+                    + (spare < 0 ? "too few" : spare == 0 ? "no member may fail" : spare + " may fail"));
+            members.forEach((name, key) -> lines.add("  " + name + ": "
+                    + (key.index() == 0 ? "no share" : "share " + key.index() + ", generation " + key.generation())));
+        });
+    }
+
+    private static String role(ClusterReport.Member member) {
+        boolean drained = member.facts() != null && member.facts().drained();
+        return (member.reachable() ? member.role() + (drained ? ",drain" : "") : "no answer")
+                + (member.witness() ? ",witness" : "");
+    }
+
+    private static String heard(ClusterReport.Member member) {
+        return member.lastHeardMs() == null ? null : member.lastHeardMs() + " ms";
+    }
+
+    static String away(ChainStatus.Link link) {
+        return link.roundTripMs() == null ? null : String.format(Locale.ROOT, "%.1f ms", link.roundTripMs());
+    }
+
+    /** Adds who leads and why, which members never lead, and what differs between members. */
+    private static void addPlaces(ClusterReport report, List<String> lines) {
+        Map<String, MemberPlace> places = new LinkedHashMap<>();
+        for (ClusterReport.Member member : report.members()) {
+            if (member.facts() != null && member.facts().place() != null) {
+                places.put(member.name(), member.facts().place());
+            }
+        }
+        places.forEach((name, place) -> {
+            if (place.whyLeader() != null && name.equals(report.leader())) {
+                lines.add(name + " leads: " + place.whyLeader());
+            }
+            if (place.guesses() != null) {
+                place.guesses()
+                        .forEach(one -> lines.add("votes guessed by " + name + " on chain " + one.chainId() + ": "
+                                + one.right() + " right, " + one.late() + " late, " + one.wrong() + " wrong"));
+            }
+            if (place.neverLeader()) {
+                lines.add(name + " leads only if no other member can: never_leader in its raftkms.toml");
+            }
+        });
+        Map<String, List<String>> sites = new TreeMap<>();
+        places.forEach((name, place) -> {
+            if (place.site() != null) {
+                sites.computeIfAbsent(place.site(), site -> new ArrayList<>()).add(name);
+            }
+        });
+        sites.forEach((site, names) -> lines.add("site " + site + ": " + String.join(", ", names)));
+        places.forEach((name, place) -> place.drift().forEach(one -> lines.add("on " + name + ": " + one)));
+    }
+}

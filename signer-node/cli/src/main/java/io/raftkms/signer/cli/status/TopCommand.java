@@ -1,0 +1,78 @@
+package io.raftkms.signer.cli.status;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalScreen;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code raftkms top}. */
+@Command(
+        name = "top",
+        description = {
+            "Watch the cluster as one running member sees it, refreshed each second, until Ctrl-C.",
+            "It begins with SIGNING or NOT SIGNING. The chains follow, those that do not sign first. If the output is no"
+                    + " terminal, it prints one page and exits."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "one page was printed",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.NOT_RUNNING,
+            "130:ended by Ctrl-C"
+        })
+public final class TopCommand extends BaseCommand {
+    @Mixin
+    private ConfigurationOption config;
+
+    TopCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+        try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+            List<String> page = page(connection);
+            if (TerminalScreen.isPossible(environment.variables())) {
+                watch(connection, page);
+            } else {
+                page.forEach(out()::println);
+                out().flush();
+            }
+        }
+        return ExitCode.OK.code();
+    }
+
+    /** Goes on while the terminal takes output; a member that ends may be started again. */
+    private void watch(MemberConnection connection, List<String> first) throws InterruptedException {
+        try (TerminalScreen screen = new TerminalScreen(out())) {
+            List<String> page = first;
+            while (!out().checkError()) {
+                screen.draw(page);
+                TimeUnit.SECONDS.sleep(1);
+                try {
+                    page = page(connection);
+                } catch (CommandException failed) {
+                    Failure failure = failed.failures().get(0);
+                    page = List.of(
+                            "UNKNOWN: this member does not answer: "
+                                    + failure.toDo().orElse(failure.code().toDo()),
+                            failure.code() + " " + failure.detail());
+                }
+            }
+        }
+    }
+
+    private static List<String> page(MemberConnection connection) {
+        return TopPage.of(connection.status(), connection.get(AdminRoute.ANSWERS));
+    }
+}

@@ -1,0 +1,2 @@
+/** {@code raftkms cluster status} and {@code top}. */
+package io.raftkms.signer.cli.status;

@@ -1,0 +1,28 @@
+package io.raftkms.signer.cli.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.cli.cluster.ClusterRunCommand.MemberEnd;
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MemberEndTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            0   | shut down normally               | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            137 | killed by signal 9 (SIGKILL    | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            192 | killed by signal 64            | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            14  | exit code 14: a port           | fix what its message says, then run in another terminal: raftkms start
+            20  | exit code 20: the member's own | do not start it again
+            23  | exit code 23: a write or fsync | do not start it again
+            30  | exit code 30: the member stopped | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            77  | exit code 77                   | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            """)
+    void saysHowItEndedAndWhatToDo(int code, String what, String toDo) {
+        MemberEnd end = new MemberEnd("a", Path.of("/try/a/raftkms.toml"), code);
+
+        assertThat(end.what()).contains(what);
+        assertThat(end.toDo()).startsWith(toDo);
+    }
+}

@@ -1,0 +1,74 @@
+package io.raftkms.signer.fuzz;
+
+import io.raftkms.consensus.hello.HelloDoor;
+import io.raftkms.consensus.ratis.SerialFilter;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.ToRelay;
+import io.raftkms.signer.signing.leader.ForwardDoor;
+import io.raftkms.signer.signing.threshold.ShareInputs;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.ObjectInputStream;
+import java.util.List;
+
+/**
+ * Decoders of messages from other members. These are authenticated, but they may be faulty, or under another person's
+ * control by now.
+ */
+final class PeerDecoders {
+    private PeerDecoders() {}
+
+    static List<Decoder> all() {
+        String peer = "another member";
+        return List.of(
+                Decoder.of(
+                        "forwardRequest", peer + ", Sign", ForwardDoor::request, "signer.signing.leader.LeaderRequest"),
+                Decoder.of(
+                        "forwardReply", "the leader, Sign", ForwardDoor::reply, "signer.signing.leader.LeaderRequest"),
+                Decoder.of("helloRequest", peer + ", Hello", HelloDoor::request, "consensus.hello.HelloMessages"),
+                Decoder.of("helloReply", peer + ", Hello", HelloDoor::reply, "consensus.hello.HelloMessages"),
+                Decoder.of(
+                        "memberFacts",
+                        peer + ", Status",
+                        bytes -> Refusal.orResult(
+                                IllegalArgumentException.class, () -> AdminJson.read(bytes, MemberFacts.class)),
+                        "signer.member.admin.AdminApi"),
+                Decoder.of(
+                        "shareCall",
+                        "calls of other members about a threshold key",
+                        new ShareInputs(ScratchFile.DIRECTORY.resolve("share-calls"))::call,
+                        "signer.signing.threshold.ThresholdKeys",
+                        "protocol.signbytes.SignBytes"),
+                Decoder.of(
+                        "relayReport",
+                        "a relay, RelayStatus",
+                        PeerDecoders::relayReport,
+                        "signer.service.report.RelayReports"),
+                Decoder.of(
+                        "relayAnswer",
+                        "a member, RelayStatus",
+                        bytes -> Refusal.orResult(IllegalArgumentException.class, () -> ToRelay.read(bytes)),
+                        "signer.service.report.RelayReports"),
+                Decoder.of(
+                        "revivedException",
+                        peer + ", exceptions of Ratis",
+                        PeerDecoders::revived,
+                        "consensus.ratis.SerialFilter"));
+    }
+
+    private static void relayReport(byte[] bytes) throws Exception {
+        Refusal.orResult(IllegalArgumentException.class, () -> FromRelay.read(bytes, List.of("chain-1")));
+    }
+
+    /** Ratis fails the call after any exception. So this only checks the cost, and that the call ends. */
+    private static void revived(byte[] bytes) throws IOException {
+        try (ObjectInputStream in = new ObjectInputStream(new ByteArrayInputStream(bytes))) {
+            in.setObjectInputFilter(new SerialFilter());
+            in.readObject();
+        } catch (IOException | ClassNotFoundException | RuntimeException refused) {
+            return;
+        }
+    }
+}

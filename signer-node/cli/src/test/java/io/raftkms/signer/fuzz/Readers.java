@@ -1,0 +1,92 @@
+package io.raftkms.signer.fuzz;
+
+import static java.util.Map.entry;
+
+import com.tngtech.archunit.core.domain.AccessTarget;
+import com.tngtech.archunit.core.domain.JavaClass;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * How to recognize a class that reads bytes from the network or from disk, and which of these classes need no decoder
+ * in {@link Decoders}.
+ */
+final class Readers {
+    /**
+     * Packages that only read bytes from processes which they have started themselves. Generated code is left out, too.
+     */
+    private static final List<String> OUTSIDE_ROOMS = List.of("signer.cli.demo.", "signer.simulator.", "chaos.");
+
+    /** Classes that need no decoder, each with the reason. */
+    static final Map<String, String> OUTSIDE = Map.ofEntries(
+            entry("consensus.storage.DurableFiles", "copies and forces files, whatever is in them"),
+            entry("consensus.storage.DataDirectory", "/proc/locks, from the kernel"),
+            entry("consensus.storage.GroupFile", "asks Ratis' own decoder for one field; LogInspection reads the rest"),
+            entry("signer.cli.doctor.MachineChecks", "/proc and cgroup files, from the kernel"),
+            entry("signer.config.ConfigurationListing", "text of a configuration that was read before"),
+            entry("consensus.storage.StartChecks", "its files are read by decoders"),
+            entry("signer.service.admin.MemberRoutes", "/proc, from the kernel"),
+            entry("signer.service.relay.RelayProcess", "the name of its host, from the kernel"),
+            entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
+            entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
+            entry("signer.cli.connection.TmkmsStateFiles", "hands the bytes to StateFile"),
+            entry("signer.cli.state.GivenStateFiles", "hands the bytes to StateFile"),
+            entry("signer.cli.TrainingRun", "a configuration that it has just written"),
+            entry("signer.cli.state.StateImportCommand", "hands the bytes to StateFile"),
+            entry("signer.cli.state.StateExportCommand", "hands the bytes to StateFile"),
+            entry("signer.cli.state.StateCommand", "hands the bytes to RecoveryFile"),
+            entry("signer.service.relay.KnownMembers", "the relay's own list, handed to AdminJson"),
+            entry("signer.service.admin.RevokedRelays", "lines that must be names of relays"),
+            entry("signer.cli.growth.Growth", "hands the bytes to AdminJson"),
+            entry("signer.cli.growth.Handover", "hands the bytes to AdminJson"),
+            entry("signer.cli.home.ClusterHomes", "text of a configuration that was read before"),
+            entry(
+                    "signer.cli.home.JoiningHome",
+                    "text of a configuration that was read before; bounded lines that RevokedCertificates reads"),
+            entry("signer.devices.DeviceNotes", "the member's own notes, with a limit, compared as text"),
+            entry("signer.devices.cloud.GcpService", "Google's answers, with a limit, handed to Jackson"),
+            entry("signer.devices.vault.VaultServer", "answers of the own Vault, with a limit, handed to Jackson"),
+            entry("signer.devices.vault.VaultTrust", "a certificate of the configuration, handed to Java"),
+            entry("signer.devices.ledger.LedgerDevice", "/sys, from the kernel"),
+            entry("signer.cli.recovery.OldMember", "hands the bytes to RecoveryFile"),
+            entry("signer.service.origin.HomeOrigin", "the home's own notes, handed to Jackson"),
+            entry("signer.service.OwnProgram", "a unit file of systemd, searched for the home's path"),
+            entry("signer.service.member.ClockWatch", "a certificate of the configuration, handed to Java"));
+
+    private static final Set<String> OF_FILES =
+            Set.of("readAllBytes", "readString", "readAllLines", "lines", "newInputStream", "newBufferedReader");
+    private static final Set<String> OF_MAPPERS = Set.of("readTree", "readValue");
+    private static final Set<String> CONSTRUCTORS = Set.of(
+            "java.io.FileInputStream",
+            "java.io.RandomAccessFile",
+            "java.io.FileReader",
+            "java.io.ObjectInputStream",
+            "java.security.spec.PKCS8EncodedKeySpec",
+            "org.bouncycastle.openssl.PEMParser");
+
+    private Readers() {}
+
+    /** Whether the lists must contain the class with this name, which is given without {@code io.raftkms.}. */
+    static boolean counts(String name) {
+        return !name.contains(".wire.") && OUTSIDE_ROOMS.stream().noneMatch(name::startsWith);
+    }
+
+    static boolean reads(JavaClass one) {
+        return one.getCodeUnitAccessesFromSelf().stream().anyMatch(access -> reads(access.getTarget()));
+    }
+
+    private static boolean reads(AccessTarget target) {
+        String owner = target.getOwner().getName();
+        String name = target.getName();
+        return name.startsWith("parseFrom")
+                || name.startsWith("generateCertificate")
+                || name.equals("<init>") && CONSTRUCTORS.contains(owner)
+                || OF_MAPPERS.contains(name) && owner.startsWith("com.fasterxml.jackson.")
+                || OF_FILES.contains(name) && owner.equals("java.nio.file.Files")
+                || name.equals("load") && owner.equals("java.util.Properties")
+                || name.equals("parse") && owner.equals("org.tomlj.Toml")
+                || name.equals("newInstance") && owner.endsWith(".protobuf.CodedInputStream")
+                || name.equals("newCodedInput");
+    }
+}

@@ -1,0 +1,234 @@
+package io.raftkms.signer.devices.cloud;
+
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
+import software.amazon.awssdk.core.exception.AbortedException;
+import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.retry.ClockSkew;
+
+/**
+ * Says in an operator's words why AWS KMS gives no signature. The exceptions of the SDK are not passed on: an answer to
+ * a badly signed request can repeat the session token.
+ */
+final class AwsFaults {
+    static final String WRONG_SPEC = "does not sign with Ed25519; create a key with"
+            + " --key-spec ECC_NIST_EDWARDS25519 --key-usage SIGN_VERIFY";
+
+    static final String LATE_CREDENTIALS =
+            "cannot be used: AWS gives no credentials in time; check the way from this host"
+                    + " to AWS STS, or to the service that gives this host its role";
+
+    /** The signature covers the time, too. */
+    private static final Set<String> BAD_SIGNATURE = Set.of(
+            "InvalidSignatureException",
+            "SignatureDoesNotMatch",
+            "IncompleteSignature",
+            "RequestExpired",
+            "RequestTimeTooSkewed");
+
+    /** As long as the same credentials are used, the same refusal follows. */
+    private static final Set<String> BAD_CALLER = Set.of(
+            "AccessDeniedException",
+            "AccessDenied",
+            "ExpiredTokenException",
+            "ExpiredToken",
+            "UnrecognizedClientException",
+            "InvalidClientTokenId",
+            "MissingAuthenticationToken");
+
+    private static final int SERVER_ERROR = 500;
+    private static final int LONGEST_TEXT = 300;
+
+    private final String key;
+    private final String region;
+    private final String host;
+
+    /** @param host where the requests go */
+    AwsFaults(String key, String region, String host) {
+        this.key = key;
+        this.region = region;
+        this.host = host;
+    }
+
+    KeyUnusableException of(String cause) {
+        return new KeyUnusableException("AWS KMS key " + key + " in " + region + " " + cause);
+    }
+
+    KeyUnusableException of(SdkException failure) {
+        return of(failure instanceof AwsServiceException refusal ? refused(refusal) : unanswered(failure));
+    }
+
+    /** @param failure of the search for credentials */
+    KeyUnusableException noCredentials(SdkException failure) {
+        String reason = CredentialSearch.failures(String.valueOf(failure.getMessage()));
+        String cause = reason.isEmpty()
+                ? "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the host a role"
+                : "AWS gives no credentials: " + PrintableText.quote(reason, LONGEST_TEXT);
+        return of("cannot be used: " + cause + ". As the user of the member, aws sts get-caller-identity must work");
+    }
+
+    /** @param failure of the SDK's reader, which does not ignore a byte-order mark */
+    KeyUnusableException damagedFiles(IllegalArgumentException failure) {
+        return of("cannot be used: a configuration file of AWS, as in ~/.aws, is not as AWS wants it: "
+                + PrintableText.quote(String.valueOf(failure.getMessage()), LONGEST_TEXT)
+                + ". If that line looks right, save the file as UTF-8 without a byte-order mark");
+    }
+
+    /** Whether other credentials might help. */
+    static boolean isCredentialFault(SdkException failure) {
+        return failure instanceof AwsServiceException refusal
+                && (BAD_CALLER.contains(code(refusal)) || BAD_SIGNATURE.contains(code(refusal)));
+    }
+
+    /** Whether AWS did not accept the time of a request, because the clock of this host is wrong. */
+    static boolean isOutOfTime(AwsServiceException refusal) {
+        return BAD_SIGNATURE.contains(code(refusal))
+                && ClockSkew.isClockSkewed(
+                        Instant.now(),
+                        ClockSkew.getServerTime(refusal.awsErrorDetails().sdkHttpResponse())
+                                .orElse(null));
+    }
+
+    private static String code(AwsServiceException refusal) {
+        return refusal.awsErrorDetails() == null
+                ? ""
+                : String.valueOf(refusal.awsErrorDetails().errorCode());
+    }
+
+    private String refused(AwsServiceException refusal) {
+        String code = code(refusal);
+        if (BAD_SIGNATURE.contains(code)) {
+            return "refuses: the secret access key does not fit the access key, or the clock of this host is wrong";
+        }
+        return switch (code) {
+            case "AccessDeniedException", "AccessDenied" ->
+                "refuses: allow the actions kms:GetPublicKey and kms:Sign in"
+                        + " the policy of the key or of the caller" + said(refusal);
+            case "ExpiredTokenException", "ExpiredToken" -> "refuses: the credentials have expired; renew them";
+            case "UnrecognizedClientException", "InvalidClientTokenId", "MissingAuthenticationToken" ->
+                "refuses: AWS does not know the access key; check AWS_ACCESS_KEY_ID, and AWS_SESSION_TOKEN if it is"
+                        + " temporary";
+            case "DisabledException" -> "is disabled; run: aws kms enable-key --key-id " + key;
+            case "KMSInvalidStateException" ->
+                "cannot sign in its present state; if it is pending deletion, run: aws kms"
+                        + " cancel-key-deletion and aws kms enable-key" + said(refusal);
+            case "NotFoundException", "InvalidArnException" -> "does not exist; check key and region" + said(refusal);
+            case "InvalidKeyUsageException", "UnsupportedOperationException" -> WRONG_SPEC;
+            case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->
+                "is throttled: this account makes too many requests in the region; find out what makes them, or ask"
+                        + " AWS for a higher quota";
+            default -> other(refusal, code);
+        };
+    }
+
+    private static String other(AwsServiceException refusal, String code) {
+        return refusal.statusCode() >= SERVER_ERROR
+                ? "has a fault at AWS (" + refusal.statusCode() + " " + code + "); see health.aws.amazon.com"
+                : "refuses with " + refusal.statusCode() + " " + code + said(refusal);
+    }
+
+    private static String said(AwsServiceException refusal) {
+        String text = refusal.awsErrorDetails() == null
+                ? null
+                : refusal.awsErrorDetails().errorMessage();
+        return text == null || text.isBlank() ? "" : ". AWS says: " + PrintableText.quote(text, LONGEST_TEXT);
+    }
+
+    private String unanswered(SdkException failure) {
+        if (has(failure, UnknownHostException.class)) {
+            return "is out of reach: the host " + host + " is unknown; check the region and the name server";
+        }
+        if (failure instanceof ApiCallTimeoutException
+                || failure instanceof ApiCallAttemptTimeoutException
+                || failure instanceof AbortedException
+                || has(failure, SocketTimeoutException.class)) {
+            return "does not answer in time; check the way from this host to " + host;
+        }
+        if (has(failure, ConnectException.class)) {
+            return "is out of reach: no connection to " + host + "; check network, firewall and endpoint";
+        }
+        if (has(failure, SSLException.class)) {
+            return "is out of reach: " + host + " has no TLS certificate that this host trusts";
+        }
+        return "is out of reach: " + reason(failure);
+    }
+
+    private static String reason(Throwable failure) {
+        Throwable root = failure;
+        while (root.getCause() != null && root.getCause() != root) {
+            root = root.getCause();
+        }
+        return Optional.ofNullable(root.getMessage())
+                .map(text -> PrintableText.quote(text, LONGEST_TEXT))
+                .orElseGet(() -> PlainCause.of(failure));
+    }
+
+    private static boolean has(Throwable failure, Class<? extends Throwable> kind) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (kind.isInstance(cause)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * What the SDK says after it has looked for credentials in vain: one text with a part for each place, or the part of the
+     * place that has worked before. Only places that somebody has set up are of interest.
+     */
+    static final class CredentialSearch {
+        private static final String ALL_PLACES = "CredentialsProviderChain(";
+        private static final Pattern NEXT_PLACE = Pattern.compile("(?:, |: \\[)(?=[A-Z]\\w*CredentialsProvider\\()");
+        private static final Pattern PLACE = Pattern.compile("^\\w+CredentialsProvider\\(.*?\\)+: ");
+        /** Of places that nobody has set up. */
+        private static final List<String> UNUSED = List.of(
+                "Unable to load credentials",
+                "must be set",
+                "for profile 'default'",
+                "neither AWS_CONTAINER_CREDENTIALS_FULL_URI",
+                "IMDS credentials have been disabled");
+        /** Lists the names in the files below ~/.aws. */
+        private static final Pattern FILE = Pattern.compile(": ProfileFile\\(.*");
+        /** A session token has some hundred characters. */
+        private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9+/=_.%-]{90,}");
+
+        private CredentialSearch() {}
+
+        /** Why places give no credentials, in one line and without secrets; empty if there are no such places. */
+        static String failures(String text) {
+            Stream<String> parts = text.contains(ALL_PLACES)
+                    ? Arrays.stream(NEXT_PLACE.split(text))
+                            .filter(part -> PLACE.matcher(part).find())
+                            .map(part -> PLACE.matcher(part).replaceFirst(""))
+                    : Stream.of(text);
+            return parts.filter(part -> UNUSED.stream().noneMatch(part::contains))
+                    .map(CredentialSearch::shown)
+                    .filter(part -> !part.isEmpty())
+                    .collect(Collectors.joining("; "));
+        }
+
+        /** A service repeats a badly signed request from the second line of its answer on, and with it the token. */
+        private static String shown(String part) {
+            String line = part.lines().findFirst().orElse("");
+            return TOKEN.matcher(FILE.matcher(line).replaceFirst(""))
+                    .replaceAll("(a token)")
+                    .replaceFirst("[\\]\\s]+$", "");
+        }
+    }
+}

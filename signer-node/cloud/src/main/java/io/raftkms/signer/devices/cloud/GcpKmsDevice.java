@@ -1,0 +1,210 @@
+package io.raftkms.signer.devices.cloud;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.auth.oauth2.GoogleCredentials;
+import com.google.auth.oauth2.ServiceAccountCredentials;
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.signer.config.KeySettings.GcpKmsSettings;
+import io.raftkms.signer.devices.KeyDevice;
+import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
+import io.raftkms.signer.devices.cloud.CloudKms.SlowCall;
+import io.raftkms.signer.devices.cloud.GcpService.GcpTokens;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+import java.util.zip.CRC32C;
+
+/** An Ed25519 key in Google Cloud KMS. Checksums cover the bytes to sign, the signature and the public key. */
+public final class GcpKmsDevice implements KeyDevice {
+    private static final URI GOOGLE = URI.create("https://cloudkms.googleapis.com");
+    private static final String ED25519 = "EC_SIGN_ED25519";
+    private static final String LOCATIONS = "/locations/";
+    /** What keys in software sign at once. */
+    private static final int LARGEST_MESSAGE = 64 * 1024;
+
+    private static final Duration DEADLINE = Duration.ofSeconds(1);
+    /** The first call of a process also loads classes, and gets an access token. */
+    private static final Duration FIRST = Duration.ofSeconds(12);
+    /** Every signature costs money. */
+    private static final Duration TEST_EVERY = Duration.ofMinutes(1);
+
+    private final GcpKmsSettings settings;
+    private final SecretFile secrets;
+    private final GcpService service;
+    private final Duration limit;
+    private final SlowCall<GoogleCredentials> search =
+            new SlowCall<>("gcpkms-credentials", GoogleCredentials::getApplicationDefault);
+    private volatile int largestMessage = LARGEST_MESSAGE;
+    private boolean tried;
+    private boolean opened;
+    /** Outlive failures that say nothing about them: getting new ones can take long. Null until they are needed. */
+    private GcpTokens tokens;
+
+    /** @param secrets reads the file with the credentials */
+    public GcpKmsDevice(GcpKmsSettings settings, SecretFile secrets) {
+        this(settings, secrets, DEADLINE);
+    }
+
+    /** @param limit for a connection, and for a signature as a whole */
+    GcpKmsDevice(GcpKmsSettings settings, SecretFile secrets, Duration limit) {
+        this.limit = limit;
+        this.settings = settings;
+        this.secrets = secrets;
+        this.service = new GcpService(settings.endpoint().orElse(GOOGLE), settings.key(), limit);
+    }
+
+    @Override
+    public KeyTraits traits() {
+        return new KeyTraits("Google Cloud KMS", largestMessage, true, DEADLINE, TEST_EVERY);
+    }
+
+    @Override
+    public ConsensusPublicKey open() throws KeyUnusableException {
+        opened = false;
+        if (tokens != null && tokens.areRefused()) {
+            close();
+        }
+        Duration patience = tried || limit.compareTo(FIRST) > 0 ? limit : FIRST;
+        tried = true;
+        if (tokens == null) {
+            tokens = new GcpTokens(
+                    settings.credentials().isPresent()
+                            ? ofFile(settings.credentials().get())
+                            : ofEnvironment(patience));
+        }
+        ConsensusPublicKey key = publicKey(accepted(service.get("/publicKey", tokens, patience)));
+        opened = true;
+        return key;
+    }
+
+    private JsonNode accepted(GcpService.Answer answer) throws KeyUnusableException {
+        if (answer.isOk()) {
+            return answer.body();
+        }
+        if (GcpService.isCredentialFault(answer.status())) {
+            tokens.markRefused();
+        }
+        throw service.refused(answer);
+    }
+
+    private ConsensusPublicKey publicKey(JsonNode answer) throws KeyUnusableException {
+        checkName(answer);
+        String pem = answer.path("pem").asText();
+        if (checksum(pem.getBytes(StandardCharsets.US_ASCII))
+                != answer.path("pemCrc32c").asLong(-1)) {
+            throw damaged("public key");
+        }
+        if (!ED25519.equals(answer.path("algorithm").asText())) {
+            throw service.fault(GcpService.WRONG_ALGORITHM);
+        }
+        return PublicKeyInfo.ed25519(pem).orElseThrow(() -> service.fault(GcpService.WRONG_ALGORITHM));
+    }
+
+    private GoogleCredentials ofFile(Path file) throws KeyUnusableException {
+        byte[] content = secrets.readForDevice(file, FileKind.SERVICE_ACCOUNT_KEY);
+        try {
+            return ServiceAccountCredentials.fromStream(new ByteArrayInputStream(content));
+        } catch (IOException | RuntimeException e) {
+            // Without a cause: a parser can quote what it read.
+            throw new KeyUnusableException(
+                    "Google Cloud KMS: " + file + " is no key file of a service account; make one"
+                            + " with: gcloud iam service-accounts keys create");
+        } finally {
+            Arrays.fill(content, (byte) 0);
+        }
+    }
+
+    /** The library may ask the metadata service of this host, and wait for it. */
+    private GoogleCredentials ofEnvironment(Duration patience) throws KeyUnusableException {
+        try {
+            return search.answer(patience);
+        } catch (ExecutionException e) {
+            throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found; set credentials_file or"
+                    + " GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account, or give this host one");
+        } catch (TimeoutException e) {
+            throw new KeyUnusableException("Google Cloud KMS: no credentials were found in time; set credentials_file,"
+                    + " or see whether the metadata service of this host answers");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new KeyUnusableException("Google Cloud KMS: interrupted while looking for credentials");
+        }
+    }
+
+    @Override
+    public ByteString sign(ByteString bytes) throws KeyUnusableException {
+        if (!opened) {
+            throw service.fault("is not open");
+        }
+        if (bytes.size() > largestMessage) {
+            throw service.fault("signs at most " + largestMessage + " bytes, not " + bytes.size());
+        }
+        byte[] data = bytes.toByteArray();
+        JsonNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("data", Base64.getEncoder().encodeToString(data))
+                .put("dataCrc32c", Long.toString(checksum(data)));
+        GcpService.Answer signed = service.post(":asymmetricSign", request, tokens, limit);
+        if (GcpService.isMessageFault(signed) && data.length > Reservation.MAX_SIGN_BYTES) {
+            // No vote is that long, so this says nothing about the key. The next such message is refused here.
+            largestMessage = data.length - 1;
+        }
+        JsonNode answer = accepted(signed);
+        checkName(answer);
+        byte[] signature = decoded(answer.path("signature").asText());
+        if (!answer.path("verifiedDataCrc32c").asBoolean()
+                || checksum(signature) != answer.path("signatureCrc32c").asLong(-1)) {
+            throw damaged("signature");
+        }
+        return ByteString.copyFrom(signature);
+    }
+
+    private byte[] decoded(String base64) throws KeyUnusableException {
+        try {
+            return Base64.getDecoder().decode(base64);
+        } catch (IllegalArgumentException e) {
+            throw damaged("signature");
+        }
+    }
+
+    /** Projects have a name and a number, and the answer may have the other one. */
+    private void checkName(JsonNode answer) throws KeyUnusableException {
+        String name = answer.path("name").asText();
+        if (!name.endsWith(settings.key().substring(settings.key().indexOf(LOCATIONS)))) {
+            throw service.fault("was asked for, and another key answered; check the endpoint");
+        }
+    }
+
+    private KeyUnusableException damaged(String what) {
+        return service.fault("sent a " + what
+                + " whose checksum is wrong or missing; if this stays, check the endpoint and" + " proxies on the way");
+    }
+
+    private static long checksum(byte[] bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes);
+        return crc.getValue();
+    }
+
+    @Override
+    public void close() {
+        opened = false;
+        if (tokens != null) {
+            tokens.close();
+            tokens = null;
+        }
+    }
+}

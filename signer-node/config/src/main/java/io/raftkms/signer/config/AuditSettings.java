@@ -1,0 +1,70 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the audit keeps, and for how long.
+ *
+ * @param directory holds the files of the chain
+ * @param anchor the file that holds the head of the chain, outside of the directory
+ * @param maxFileBytes once a file has this size, the next one begins
+ * @param maxFiles once there are more files, the oldest is removed
+ * @param maxAge older files are removed; empty to keep them for ever
+ */
+public record AuditSettings(
+        boolean enabled, Path directory, Path anchor, long maxFileBytes, int maxFiles, Optional<Duration> maxAge) {
+    private static final int MAX_FILE_MIB = 1024;
+    private static final int MAX_FILES = 10_000;
+    private static final int MAX_DAYS = 3650;
+
+    static final Key<Boolean> ENABLED = Key.optional(
+            "enabled",
+            ValueTypes.bool(),
+            true,
+            "Whether decisions, released signatures and refusals are recorded in `data/audit/`. Signing never waits for"
+                    + " it.");
+    static final Key<Path> ANCHOR = Key.optional(
+            "anchor",
+            ValueTypes.file(),
+            Path.of("data/audit.anchor"),
+            "File with the head of the hash chain, replaced every second; its directory must exist. Put it on another"
+                    + " disk or share: it then reveals a chain that was cut off at its end.");
+    static final Key<Integer> FILE_MIB = Key.optional(
+            "max_file_mib",
+            ValueTypes.integer(1, MAX_FILE_MIB),
+            64,
+            "When a file reaches this size, a new one is started.");
+    static final Key<Integer> FILES = Key.optional(
+            "max_files",
+            ValueTypes.integer(2, MAX_FILES),
+            32,
+            "Number of files to keep; beyond it, the oldest is removed.");
+    static final Key<Integer> MAX_AGE_DAYS = Key.optional(
+            "max_age_days",
+            ValueTypes.integer(0, MAX_DAYS),
+            0,
+            "Files not written to for this many days are removed; 0 keeps them regardless of age.");
+
+    static final Table TABLE = new Table(
+            "[audit]",
+            "Records what was decided, released and refused in a hash chain; docs/audit.md explains how to read and"
+                    + " check it.",
+            List.of(ENABLED, ANCHOR, FILE_MIB, FILES, MAX_AGE_DAYS));
+
+    static Optional<AuditSettings> read(Section section) {
+        return section.ifSound(() -> new AuditSettings(
+                section.value(ENABLED),
+                section.reading().home().resolve("data").resolve("audit"),
+                section.value(ANCHOR),
+                section.value(FILE_MIB) * ProcessSettings.MIB,
+                section.value(FILES),
+                Optional.of(section.value(MAX_AGE_DAYS))
+                        .filter(days -> days > 0)
+                        .map(Duration::ofDays)));
+    }
+}

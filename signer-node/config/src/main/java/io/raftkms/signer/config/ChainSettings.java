@@ -1,0 +1,235 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.Bech32;
+import io.raftkms.signer.config.ConfigurationReading.Spot;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import io.raftkms.signer.config.ValueTypes.HttpAddress;
+import io.raftkms.signer.config.ValueTypes.ValueType;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * One chain, {@code [[chain]]}, as in tmkms.toml.
+ *
+ * @param id the chain id, as in the sign bytes
+ * @param sharedKey whether several validator nodes may ask for signatures of one key
+ * @param commits how its commits are read; empty if they are not
+ * @param rawBytes whether Celestia's raw bytes are signed
+ * @param guessVotes whether votes are reserved before the node asks for them
+ */
+public record ChainSettings(
+        String id,
+        KeyFormat keyFormat,
+        boolean sharedKey,
+        Optional<CommitSettings> commits,
+        boolean rawBytes,
+        boolean guessVotes) {
+    static final ValueType<String> CHAIN_ID = ValueTypes.matching(
+                    "1-50 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,50}")
+            .reporting(Placeholder::reportInName);
+
+    static final Key<String> ID = Key.required("id", CHAIN_ID, "The chain id, exactly as in the chain's genesis file.");
+    static final Key<KeyFormat> KEY_FORMAT = new Key<>(
+            "key_format",
+            ValueTypes.table(KeyFormatTable.TABLE, KeyFormatTable::read),
+            Key.Presence.OPTIONAL,
+            Optional.of(new KeyFormat.Hex()),
+            "`{ type = \"hex\" }`",
+            Optional.empty(),
+            "How a start shows the chain's public keys in its log, as tmkms does; see the table below.");
+    static final Key<Boolean> SHARED_KEY = Key.optional(
+            "shared_key",
+            ValueTypes.bool(),
+            false,
+            "Must be `true` if several `[[validator]]` of this chain share one key: a second node for a validator can"
+                    + " be intended, or be a forgotten one. The cluster gives all of them the same signature.");
+    static final Key<Boolean> RAW_BYTES = Key.optional(
+            "raw_bytes",
+            ValueTypes.bool(),
+            false,
+            "For Celestia only, whose nodes need it from v10 on: also sign their compact blocks, payment promises and"
+                    + " TLS identities. Set it on all members. docs/keys.md says what is checked.");
+    static final Key<Boolean> GUESS_VOTES = Key.optional(
+            "guess_votes",
+            ValueTypes.bool(),
+            false,
+            "For members in several data centers: reserve a vote before the node asks for it, so that it does not wait for"
+                    + " the other sites. docs/getting-started.md has the price and says who must not use it. Set it on all"
+                    + " members.");
+    static final Key<List<URI>> RPC = Key.unset(
+            "rpc",
+            ValueTypes.oneOrList(HttpAddress.TYPE, 8),
+            "commits are not read",
+            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new commit, and"
+                    + " reports missing votes, a halted chain, a validator outside the validator set, and signatures that"
+                    + " this cluster did not make; docs/audit.md explains it. With a list, the leader asks every address"
+                    + " for its height once a second and reads from the node that has the newest block.");
+    static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.optional(
+            "stop_on_foreign_signature",
+            ValueTypes.bool(),
+            false,
+            "Whether a commit with a signature that this cluster did not make pauses the key on all members, until"
+                    + " `raftkms resume`. Needs `rpc`.");
+    static final Key<Boolean> SIGN_EXTENSIONS =
+            Key.unused("sign_extensions", ValueTypes.bool(), "Extensions are signed whenever the node asks for it.");
+    static final Key<Path> STATE_FILE = Key.unset(
+            "state_file",
+            ValueTypes.pathAsWritten(),
+            "",
+            "State file of tmkms. raftkms does not use it for signing: `start` and `config check` show where it is, its"
+                    + " height, and the `state import` command that imports it once. tmkms resolves a relative path in"
+                    + " the directory where it was started, so raftkms searches the directory of this file and the"
+                    + " current one.");
+    static final Key<Object> STATE_HOOK = Key.unsupported(
+            "state_hook",
+            MessageCode.STATE_HOOK_UNSUPPORTED,
+            "not supported: only the replicated ledger knows what was signed last. Remove the key; to set a minimum"
+                    + " height once, run \"raftkms state init --height\"");
+
+    static final Table TABLE = new Table(
+            "[[chain]]",
+            "One for each chain to sign on.",
+            List.of(
+                    ID,
+                    KEY_FORMAT,
+                    SHARED_KEY,
+                    RAW_BYTES,
+                    GUESS_VOTES,
+                    RPC,
+                    STOP_ON_FOREIGN_SIGNATURE,
+                    SIGN_EXTENSIONS,
+                    STATE_FILE,
+                    STATE_HOOK));
+
+    /** A chain whose commits are not read, and that signs votes and proposals only. */
+    public ChainSettings(String id, KeyFormat keyFormat, boolean sharedKey) {
+        this(id, keyFormat, sharedKey, Optional.empty());
+    }
+
+    /** A chain that signs votes and proposals only. */
+    public ChainSettings(String id, KeyFormat keyFormat, boolean sharedKey, Optional<CommitSettings> commits) {
+        this(id, keyFormat, sharedKey, commits, false, false);
+    }
+
+    static Optional<ChainSettings> read(Section section) {
+        boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
+        if (stops && !section.has(RPC)) {
+            section.problem(
+                    STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT, "needs rpc, to read commits from");
+        }
+        section.read(ID).ifPresent(chain -> {
+            Optional<Path> named = section.read(STATE_FILE);
+            section.reading()
+                    .tmkmsState(new TmkmsState(
+                            section.spot(STATE_FILE),
+                            chain,
+                            named.orElseGet(() -> Path.of(chain + "_priv_validator_state.json")),
+                            named.isPresent()));
+        });
+        return section.ifSound(() -> new ChainSettings(
+                section.value(ID),
+                section.value(KEY_FORMAT),
+                section.value(SHARED_KEY),
+                section.read(RPC).map(addresses -> new CommitSettings(addresses, stops)),
+                section.value(RAW_BYTES),
+                section.value(GUESS_VOTES)));
+    }
+
+    /**
+     * How the commits of a chain are read.
+     *
+     * @param addresses HTTP or HTTPS addresses of the RPC of the chain's nodes; at least one
+     * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
+     */
+    public record CommitSettings(List<URI> addresses, boolean stopOnForeignSignature) {
+        public CommitSettings {
+            addresses = List.copyOf(addresses);
+        }
+
+        /** With one address. */
+        public CommitSettings(URI address, boolean stopOnForeignSignature) {
+            this(List.of(address), stopOnForeignSignature);
+        }
+    }
+
+    /** The keys of {@code key_format}. */
+    static final class KeyFormatTable {
+        enum Type {
+            BECH32,
+            COSMOS_JSON,
+            HEX
+        }
+
+        private static final String PREFIX_FORM = "1-83 visible ASCII characters, letters all of one case";
+
+        /** Prefixes of live chains contain colons and underscores. */
+        private static final ValueType<String> PREFIX = ValueTypes.text(200)
+                .then(
+                        PREFIX_FORM,
+                        (text, place) -> Bech32.prefix(text)
+                                .or(() -> place.refuse(
+                                        MessageCode.CONFIGURATION_BAD_VALUE,
+                                        ValueTypes.quoted(text) + " is not " + PREFIX_FORM)),
+                        ValueTypes::quoted);
+
+        static final Key<Type> TYPE = Key.required("type", ValueTypes.oneOf(Type.class), "How public keys are shown.");
+        static final Key<String> ACCOUNT_PREFIX =
+                Key.unset("account_key_prefix", PREFIX, "needed for `bech32`", "Prefix of account keys.");
+        static final Key<String> CONSENSUS_PREFIX = Key.unset(
+                "consensus_key_prefix",
+                PREFIX,
+                "needed for `bech32`",
+                "Prefix of consensus keys, as `cosmosvalconspub`.");
+
+        static final Table TABLE = new Table(
+                "key_format = { … }",
+                "Inline table of `[[chain]]`: how its public keys are shown in the log.",
+                List.of(TYPE, ACCOUNT_PREFIX, CONSENSUS_PREFIX));
+
+        private KeyFormatTable() {}
+
+        static Optional<KeyFormat> read(Section section) {
+            if (section.read(TYPE).equals(Optional.of(Type.BECH32))) {
+                for (Key<String> prefix : List.of(ACCOUNT_PREFIX, CONSENSUS_PREFIX)) {
+                    if (!section.has(prefix)) {
+                        section.problem(prefix, MessageCode.CONFIGURATION_MISSING_KEY, "type bech32 needs it");
+                    }
+                }
+            }
+            return section.ifSound(() -> switch (section.value(TYPE)) {
+                case BECH32 -> new KeyFormat.Bech32(section.value(ACCOUNT_PREFIX), section.value(CONSENSUS_PREFIX));
+                case COSMOS_JSON -> new KeyFormat.CosmosJson();
+                case HEX -> new KeyFormat.Hex();
+            });
+        }
+    }
+
+    /**
+     * The file in which tmkms keeps the last position that it signed on a chain. tmkms resolves a relative path against the
+     * directory in which it was started, which its configuration does not contain.
+     *
+     * @param spot where the configuration names the file; if it does not, the place of the chain's table
+     * @param file path as written in the configuration, or the name that tmkms uses by default
+     * @param named whether the configuration has a {@code state_file} for the chain
+     */
+    public record TmkmsState(Spot spot, String chainId, Path file, boolean named) {
+        /**
+         * The places where the file can be.
+         *
+         * @param home the directory of the configuration
+         * @param current another directory in which tmkms may have been started
+         * @return absolute paths, first the one next to the configuration; a single path if {@code file} is absolute
+         */
+        public List<Path> possiblePaths(Path home, Path current) {
+            return Stream.of(home, current)
+                    .map(directory -> directory.resolve(file).normalize())
+                    .distinct()
+                    .toList();
+        }
+    }
+}

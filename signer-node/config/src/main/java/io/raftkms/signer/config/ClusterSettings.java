@@ -1,0 +1,394 @@
+package io.raftkms.signer.config;
+
+import static io.raftkms.consensus.message.MessageCode.CONFIGURATION_BAD_VALUE;
+import static io.raftkms.consensus.message.MessageCode.CONFIGURATION_CONFLICT;
+import static io.raftkms.consensus.message.MessageCode.CONFIGURATION_MISSING_KEY;
+import static io.raftkms.consensus.message.MessageCode.CONFIGURATION_OUT_OF_RANGE;
+import static io.raftkms.consensus.message.MessageCode.CONFIGURATION_UNKNOWN_MEMBER;
+import static io.raftkms.consensus.message.MessageCode.EVEN_CLUSTER;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings.Member;
+import io.raftkms.consensus.MemberSettings.Timeouts;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.config.ConfigurationReading.Spot;
+import io.raftkms.signer.config.Section.Entry;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import io.raftkms.signer.config.ValueTypes.ValueType;
+import io.raftkms.signer.signing.link.LinkMode;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The cluster, and the settings of this member in it: {@code [cluster]}.
+ *
+ * @param id the cluster's id, the same as in identity.json
+ * @param members all members, including this one
+ * @param self this member
+ * @param bind address that the Raft and peer ports are bound to, if one was given
+ * @param allowEven whether to start although the number of members is even
+ * @param links which members dial the validator nodes
+ * @param neverLeader whether this member stays out of elections
+ * @param warmUp whether to run the code for signatures in advance until the JVM has compiled it
+ * @param sites the site of each member that has one
+ */
+public record ClusterSettings(
+        String id,
+        List<Member> members,
+        Member self,
+        Optional<String> bind,
+        Timeouts timeouts,
+        boolean allowEven,
+        LinkMode links,
+        boolean neverLeader,
+        boolean warmUp,
+        Map<MemberId, String> sites) {
+    /**
+     * Prefix of the ids of clusters of one. Only a member with such an id may run without a {@code [cluster]} table.
+     */
+    public static final String PREFIX_OF_ONE = "single-";
+
+    /** What the name of a site looks like, as a regular expression. */
+    public static final String SITE_FORM = "[a-z0-9-]{1,32}";
+
+    static final ValueType<String> CLUSTER_ID =
+            ValueTypes.matching("1-64 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,64}");
+
+    static final Key<String> ID = Key.required("id", CLUSTER_ID, "The cluster's id, as in `data/identity.json`.");
+    static final Key<String> SELF =
+            Key.required("self", ClusterMemberTable.MEMBER_NAME, "This member's own name: one of the members below.");
+    static final Key<Profile> PROFILE = Key.optional(
+            "profile",
+            ValueTypes.oneOf(Profile.class),
+            Profile.LAN,
+            "Raft election timeouts: `lan` 150-300 ms, `region` 300-600 ms, `continent` 500-1000 ms.");
+    static final Key<Integer> TIMEOUT_MIN = Key.unset(
+            "timeout_min_ms",
+            ValueTypes.integer(50, 30_000),
+            "by `profile`",
+            "Instead of a profile: shortest timeout.");
+    static final Key<Integer> TIMEOUT_MAX = Key.unset(
+            "timeout_max_ms",
+            ValueTypes.integer(50, 30_000),
+            "by `profile`",
+            "Instead of a profile: longest timeout, above the shortest.");
+    static final Key<Boolean> ALLOW_EVEN = Key.optional(
+            "allow_even",
+            ValueTypes.bool(),
+            false,
+            "Start even if the number of voters is even: that tolerates no more failures than one voter fewer.");
+    static final Key<LinkMode> LINKS = Key.optional(
+            "links",
+            ValueTypes.oneOf(LinkMode.class),
+            LinkMode.ALL,
+            "Which members connect to the validator nodes. `leader` is for nodes with the old accept loop (v0.34,"
+                    + " v0.37.0-10, v0.38.0-5), where each parked connection of a dead member costs 3 s at the next"
+                    + " takeover.");
+    static final Key<Boolean> NEVER_LEADER = Key.optional(
+            "never_leader",
+            ValueTypes.bool(),
+            false,
+            "This member votes and replicates, and leads only while no other member can: for a site that is far from"
+                    + " the others.");
+    static final Key<String> BIND = Key.unset(
+            "bind",
+            ClusterMemberTable.HOST,
+            "this member's `host` if that is an address, else `0.0.0.0`",
+            "Address to bind the Raft and peer ports to, if it differs from the advertised host: behind NAT, in"
+                    + " Kubernetes.");
+    static final Key<Boolean> WARM_UP = Key.optional(
+            "warm_up",
+            ValueTypes.bool(),
+            true,
+            "On a JVM, first sign with a throw-away key for a while, so that the code is already compiled for the first"
+                    + " votes; this takes one processor for some seconds. Use `false` if several members share a"
+                    + " machine. The native program ignores it.");
+    static final Key<List<Entry<Member>>> MEMBERS = Key.required(
+            "member", ValueTypes.tables(ClusterMemberTable.TABLE, ClusterMemberTable::read), "The members.");
+
+    static final Table TABLE = new Table(
+            "[cluster]",
+            "The cluster that this member belongs to; the same on all members except for `self`, `bind` and `never_leader`. Without this"
+                    + " table the process is a cluster of one.",
+            List.of(
+                    ID,
+                    SELF,
+                    PROFILE,
+                    TIMEOUT_MIN,
+                    TIMEOUT_MAX,
+                    ALLOW_EVEN,
+                    LINKS,
+                    NEVER_LEADER,
+                    BIND,
+                    WARM_UP,
+                    MEMBERS));
+
+    public ClusterSettings {
+        members = List.copyOf(members);
+        sites = Map.copyOf(sites);
+    }
+
+    /** This member's own site; empty if it has none. */
+    public Optional<String> site() {
+        return Optional.ofNullable(sites.get(self.id()));
+    }
+
+    /**
+     * The same with a membership that came from the cluster's log. It may have any number of voters, and this member's
+     * own addresses remain those of the file.
+     */
+    ClusterSettings with(List<Member> newest) {
+        List<Member> all = newest.stream()
+                .map(member -> member.id().equals(self.id()) ? self : member)
+                .toList();
+        return new ClusterSettings(id, all, self, bind, timeouts, true, links, neverLeader, warmUp, sites);
+    }
+
+    /**
+     * The address to bind to. If none was given, it is the advertised address if that is a literal. If it is a name, it
+     * is every address of the host, since many systems resolve their own name to loopback.
+     */
+    public String bindHost() {
+        return bind.orElseGet(
+                () -> SocketAddressText.isLiteral(self.host()) || SocketAddressText.isLoopback(self.host())
+                        ? self.host()
+                        : "0.0.0.0");
+    }
+
+    static Optional<ClusterSettings> read(Section section) {
+        Optional<Timeouts> timeouts = readTimeouts(section);
+        List<Entry<Member>> members = section.read(MEMBERS).orElse(List.of());
+        reportDuplicates(members);
+        if (members.size() > 1) {
+            for (Entry<Member> entry : members) {
+                MemberHost.fault(entry.value().host())
+                        .ifPresent(why ->
+                                entry.section().problem(ClusterMemberTable.HOST_KEY, CONFIGURATION_BAD_VALUE, why));
+            }
+        }
+        // If an element of the list is broken, its absence proves nothing.
+        Optional<Member> self = Optional.empty();
+        if (section.isSound(MEMBERS)) {
+            int voters = (int)
+                    members.stream().filter(entry -> !entry.value().listener()).count();
+            if (voters > 0 && voters % 2 == 0 && !section.read(ALLOW_EVEN).orElse(false)) {
+                section.problem(
+                        MEMBERS,
+                        EVEN_CLUSTER,
+                        voters + " voters tolerate no more failures than " + (voters - 1)
+                                + "; add or remove one, or set allow_even = true");
+            }
+            if (voters > 0
+                    && members.stream()
+                            .map(Entry::value)
+                            .allMatch(one -> one.listener() || one.id().isWitness())) {
+                section.problem(MEMBERS, CONFIGURATION_CONFLICT, "all voters are witnesses, so nobody could sign");
+            }
+            if (voters == 1 && section.read(NEVER_LEADER).orElse(false)) {
+                section.problem(
+                        NEVER_LEADER,
+                        CONFIGURATION_CONFLICT,
+                        "the cluster has only one voter, so no other member could lead");
+            }
+            self = section.read(SELF).flatMap(own -> findSelf(section, own, members));
+        }
+        Optional<Member> found = self;
+        return section.ifSound(() -> new ClusterSettings(
+                section.value(ID),
+                members.stream().map(Entry::value).toList(),
+                found.orElseThrow(),
+                section.read(BIND),
+                timeouts.orElseThrow(),
+                section.value(ALLOW_EVEN),
+                section.value(LINKS),
+                section.value(NEVER_LEADER),
+                section.value(WARM_UP),
+                sitesOf(members)));
+    }
+
+    private static Map<MemberId, String> sitesOf(List<Entry<Member>> members) {
+        Map<MemberId, String> sites = new HashMap<>();
+        members.forEach(entry -> entry.section()
+                .read(ClusterMemberTable.SITE)
+                .ifPresent(site -> sites.put(entry.value().id(), site)));
+        return sites;
+    }
+
+    private static Optional<Timeouts> readTimeouts(Section section) {
+        Optional<Profile> profile = section.read(PROFILE);
+        Optional<Integer> min = section.read(TIMEOUT_MIN);
+        Optional<Integer> max = section.read(TIMEOUT_MAX);
+        if (!section.has(TIMEOUT_MIN) && !section.has(TIMEOUT_MAX)) {
+            return profile.map(given -> given.timeouts);
+        }
+        if (section.has(PROFILE)) {
+            section.problem(
+                    PROFILE, CONFIGURATION_CONFLICT, "give either a profile or timeout_min_ms and timeout_max_ms");
+        }
+        if (section.has(TIMEOUT_MIN) != section.has(TIMEOUT_MAX)) {
+            Key<Integer> given = section.has(TIMEOUT_MIN) ? TIMEOUT_MIN : TIMEOUT_MAX;
+            Key<Integer> other = section.has(TIMEOUT_MIN) ? TIMEOUT_MAX : TIMEOUT_MIN;
+            section.problem(given, CONFIGURATION_MISSING_KEY, "also needs " + other.name());
+            return Optional.empty();
+        }
+        if (min.isEmpty() || max.isEmpty()) {
+            return Optional.empty();
+        }
+        if (min.get() >= max.get()) {
+            section.problem(
+                    TIMEOUT_MAX, CONFIGURATION_OUT_OF_RANGE, max.get() + " is not above timeout_min_ms = " + min.get());
+        }
+        return Optional.of(new Timeouts(Duration.ofMillis(min.get()), Duration.ofMillis(max.get())));
+    }
+
+    private static Optional<Member> findSelf(Section section, String own, List<Entry<Member>> members) {
+        Optional<Member> self = members.stream()
+                .map(Entry::value)
+                .filter(member -> member.id().name().equals(own))
+                .findFirst();
+        if (self.isEmpty() && !members.isEmpty()) {
+            List<String> names =
+                    members.stream().map(entry -> entry.value().id().name()).toList();
+            section.problem(
+                    SELF,
+                    CONFIGURATION_UNKNOWN_MEMBER,
+                    "no [[cluster.member]] has the name " + ValueTypes.quoted(own) + "; there are "
+                            + String.join(", ", names) + Suggestion.sentence(own, names));
+        }
+        return self;
+    }
+
+    private static void reportDuplicates(List<Entry<Member>> members) {
+        Map<String, Spot> seen = new HashMap<>();
+        for (Entry<Member> entry : members) {
+            Member member = entry.value();
+            reportSecond(
+                    seen, entry, ClusterMemberTable.NAME, "name " + member.id().name());
+            reportSecond(
+                    seen,
+                    entry,
+                    ClusterMemberTable.NONCE,
+                    "nonce " + member.id().nonce());
+            String host = SocketAddressText.isLoopback(member.host()) ? "loopback" : member.host();
+            reportSecond(seen, entry, ClusterMemberTable.RAFT_PORT, "port " + host + ":" + member.raftPort());
+            reportSecond(seen, entry, ClusterMemberTable.PEER_PORT, "port " + host + ":" + member.peerPort());
+        }
+    }
+
+    private static void reportSecond(Map<String, Spot> seen, Entry<Member> entry, Key<?> key, String what) {
+        Spot first = seen.putIfAbsent(what, entry.section().spot(key));
+        if (first != null) {
+            entry.section().problem(key, CONFIGURATION_CONFLICT, what + " is already used at " + first);
+        }
+    }
+
+    /** Raft timeouts for different distances between the members. */
+    enum Profile {
+        LAN(Timeouts.LAN),
+        REGION(Timeouts.REGION),
+        CONTINENT(Timeouts.CONTINENT);
+
+        private final Timeouts timeouts;
+
+        Profile(Timeouts timeouts) {
+            this.timeouts = timeouts;
+        }
+    }
+
+    /** {@code [[cluster.member]]}. */
+    static final class ClusterMemberTable {
+        static final int DEFAULT_RAFT_PORT = 26670;
+        static final int DEFAULT_PEER_PORT = 26671;
+
+        static final ValueType<String> MEMBER_NAME =
+                ValueTypes.matching("1-32 lower-case letters, digits and hyphens", "[a-z0-9-]{1,32}");
+        static final ValueType<String> HOST = ValueTypes.matching(
+                        "a host name or an address without port", "[A-Za-z0-9_.-]{1,253}|[0-9A-Fa-f:.]{2,64}")
+                .then(
+                        "a host name or an address without port",
+                        (text, place) -> SocketAddressText.isMistyped(text)
+                                ? place.refuse(
+                                        MessageCode.CONFIGURATION_BAD_VALUE,
+                                        ValueTypes.quoted(text) + " is no IP address")
+                                : Optional.of(text),
+                        ValueTypes::quoted)
+                .reporting(Placeholder::reportInName);
+
+        static final Key<String> NAME = Key.required("name", MEMBER_NAME, "The member's name.");
+        static final Key<String> NONCE = Key.required(
+                "nonce",
+                ValueTypes.matching("16 lower-case hex digits", "[0-9a-f]{16}"),
+                "Random value, chosen when the member's home is created; also in its `data/identity.json` and its"
+                        + " certificate. A later member may reuse the name, but never the nonce.");
+        static final Key<String> HOST_KEY = Key.required(
+                "host",
+                HOST,
+                "Host name or address at which the other members reach it; also in its certificate. If there are other"
+                        + " members, a host name must not contain an underscore.");
+        static final Key<Integer> RAFT_PORT =
+                Key.optional("raft_port", ValueTypes.integer(1, 65535), DEFAULT_RAFT_PORT, "TCP port of Raft.");
+        static final Key<Integer> PEER_PORT = Key.optional(
+                "peer_port",
+                ValueTypes.integer(1, 65535),
+                DEFAULT_PEER_PORT,
+                "TCP port for calls between members: forwarded requests and status.");
+
+        static final Key<Boolean> LISTENER = Key.optional(
+                "listener",
+                ValueTypes.bool(),
+                false,
+                "The member replicates the log but has no vote: it never leads or signs, and has no keys or links. For a"
+                        + " third site, or for audit.");
+
+        static final Key<Boolean> WITNESS = Key.unset(
+                "witness",
+                ValueTypes.bool(),
+                "by `nonce`",
+                "The member votes, but has no keys or links and signs nothing: for a small third site. The role is fixed"
+                        + " when the home is made, by a nonce that begins with `" + MemberId.WITNESS_PREFIX
+                        + "`; this key must agree with it.");
+        static final Key<String> SITE = Key.unset(
+                "site",
+                ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
+                "none",
+                "The data center or other place that the member can fail with, for `raftkms drill site`. Each member"
+                        + " takes its site from its own file.");
+
+        static final Table TABLE = new Table(
+                "[[cluster.member]]",
+                "One for each member, this one included; the same on all members. They count at the first start. After a"
+                        + " change of membership a member starts with the one in its `data/members.json`, until you edit"
+                        + " these tables.",
+                List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
+
+        private ClusterMemberTable() {}
+
+        static Optional<Member> read(Section section) {
+            section.read(NONCE).ifPresent(nonce -> checkRole(section, nonce.startsWith(MemberId.WITNESS_PREFIX)));
+            return section.ifSound(() -> new Member(
+                    new MemberId(section.value(NAME), section.value(NONCE)),
+                    section.value(HOST_KEY),
+                    section.value(RAFT_PORT),
+                    section.value(PEER_PORT),
+                    section.value(LISTENER)));
+        }
+
+        private static void checkRole(Section section, boolean witness) {
+            if (section.read(WITNESS).orElse(witness) != witness) {
+                section.problem(
+                        WITNESS,
+                        CONFIGURATION_CONFLICT,
+                        "this member was made as " + (witness ? "a witness" : "a member with keys")
+                                + ", and its role cannot change; raftkms cluster replace puts one of the other kind in its place");
+            }
+            if (witness && section.read(LISTENER).orElse(false)) {
+                section.problem(LISTENER, CONFIGURATION_CONFLICT, "a witness votes, so it cannot be a listener");
+            }
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Limits for the free space on the disk of the data directory.
+ *
+ * @param warnFree the member warns if fewer bytes are free
+ * @param floorFree the member gives up leadership and does not stand for election if fewer bytes are free; at most
+ *     {@code warnFree}
+ */
+public record DiskSettings(long warnFree, long floorFree) {
+    /** A terabyte. */
+    private static final int MOST = 1024 * 1024;
+
+    static final Key<Integer> WARN = Key.optional(
+            "warn_free_mb",
+            ValueTypes.integer(0, MOST),
+            1024,
+            "Free space for `data/`, in MiB, below which the member warns: in the log, `cluster status` and"
+                    + " `/metrics`.");
+
+    static final Key<Integer> FLOOR = Key.optional(
+            "floor_free_mb",
+            ValueTypes.integer(0, MOST),
+            128,
+            "Free space, in MiB, below which the member hands over leadership and does not stand for election, before a"
+                    + " full disk stops it; it keeps voting and replicating. The same happens when no more files can be"
+                    + " created.");
+
+    static final Table TABLE = new Table(
+            "[disk]",
+            "The free space for `data/` is checked every 10 seconds; a failed write stops the member at once.",
+            List.of(WARN, FLOOR));
+
+    static Optional<DiskSettings> read(Section section) {
+        Optional<Integer> warn = section.read(WARN);
+        Optional<Integer> floor = section.read(FLOOR);
+        if (warn.isPresent() && floor.isPresent() && floor.get() > warn.get()) {
+            section.problem(
+                    FLOOR,
+                    MessageCode.CONFIGURATION_CONFLICT,
+                    "floor_free_mb = " + floor.get() + " is above warn_free_mb = " + warn.get()
+                            + ": the warning would come after the floor");
+        }
+        return section.ifSound(() -> new DiskSettings(
+                section.value(WARN) * ProcessSettings.MIB, section.value(FLOOR) * ProcessSettings.MIB));
+    }
+}

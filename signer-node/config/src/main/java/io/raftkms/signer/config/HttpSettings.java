@@ -1,0 +1,40 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import java.util.List;
+import java.util.Optional;
+
+/** Where the read side listens. */
+public record HttpSettings(SocketAddressText listen) {
+    static final SocketAddressText DEFAULT_LISTEN = new SocketAddressText("127.0.0.1", 26680);
+
+    static final Key<SocketAddressText> LISTEN = Key.optional(
+            "listen",
+            ValueTypes.hostAndPort("`host:port`; port 0 takes any free one", "127.0.0.1:26680"),
+            DEFAULT_LISTEN,
+            "Address of the cluster's page, `/healthz`, `/readyz`, `/metrics` and `/api/status`. It needs no login and"
+                    + " changes nothing; keep it on loopback or behind a firewall. If the default port is taken, the"
+                    + " member takes a free one and logs it.");
+
+    static final Table TABLE = new Table("[http]", "Health, metrics and status over HTTP.", List.of(LISTEN));
+
+    static Optional<HttpSettings> read(Section section) {
+        section.read(LISTEN)
+                .filter(address -> !address.loopback())
+                .ifPresent(address -> section.notice(
+                        LISTEN,
+                        "[http] listens on " + address + ": anyone who can reach it can read status and"
+                                + " metrics; restrict access with a firewall"));
+        return section.ifSound(() -> new HttpSettings(section.value(LISTEN)));
+    }
+
+    /**
+     * Whether somebody chose the address. The default one is also in the files that {@code init} writes, so several
+     * members on one host have it without anybody's wish.
+     */
+    public boolean isChosen() {
+        return !listen.equals(DEFAULT_LISTEN);
+    }
+}

@@ -1,0 +1,122 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.config.Section.Entry;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Table;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A valid relay.toml. All paths are absolute.
+ *
+ * @param file the configuration file; its directory is the relay's home
+ * @param members peer ports of the members that the relay asks first; it learns of the others from them
+ * @param http where it serves health and metrics
+ * @param validators their {@code key} is the address of a consensus key, in upper-case hex
+ */
+public record RelayConfiguration(
+        Path file,
+        List<SocketAddressText> members,
+        SocketAddressText http,
+        LogSettings log,
+        List<ValidatorSettings> validators) {
+    public static final String FILE_NAME = "relay.toml";
+    public static final String CA = "tls/ca.pem";
+    public static final String CERTIFICATE = "tls/relay.pem";
+    public static final String CERTIFICATE_KEY = "tls/relay.key";
+
+    /** Members that share a host have the ports from 26680 on. */
+    private static final SocketAddressText DEFAULT_HTTP = new SocketAddressText("127.0.0.1", 26679);
+
+    static final Key<List<SocketAddressText>> MEMBERS = Key.required(
+            "members",
+            ValueTypes.listOf(ValueTypes.hostAndPort("`host:port`", "10.0.0.11:26671"), 1, 32),
+            "Peer ports of members, with the hosts that their certificates name. The relay learns of the other members"
+                    + " from these, and keeps that list in `members.json`.");
+    static final Key<SocketAddressText> HTTP = Key.optional(
+            "http",
+            HttpSettings.LISTEN.type(),
+            DEFAULT_HTTP,
+            "Address of `/healthz`, `/readyz` and `/metrics`. If the default port is taken, the relay takes a free one"
+                    + " and logs it.");
+    static final Table TABLE = new Table(
+            "[relay]",
+            "Only in the `relay.toml` of a [relay](relay.md). That file also takes `[log]` and `[[validator]]`; there,"
+                    + " `key` is the address of the key, as `cluster status` shows it. Every change needs a restart.",
+            List.of(MEMBERS, HTTP));
+
+    /** What {@code [relay]} says. */
+    private record Own(List<SocketAddressText> members, SocketAddressText http) {
+        static Optional<Own> read(Section section) {
+            return section.ifSound(() -> new Own(section.value(MEMBERS), section.value(HTTP)));
+        }
+    }
+
+    private static final Key<Own> RELAY_TABLE = Key.required("relay", ValueTypes.table(TABLE, Own::read), "");
+    private static final Key<List<Entry<ValidatorSettings>>> VALIDATOR =
+            Key.required("validator", Configuration.VALIDATOR.type(), "");
+    static final Table FILE = new Table("a relay's file", "", List.of(RELAY_TABLE, Configuration.LOG, VALIDATOR));
+
+    public RelayConfiguration {
+        members = List.copyOf(members);
+        validators = List.copyOf(validators);
+    }
+
+    public Path home() {
+        return file.getParent();
+    }
+
+    public MemberSettings.Tls tls() {
+        return new MemberSettings.Tls(home().resolve(CA), home().resolve(CERTIFICATE), home().resolve(CERTIFICATE_KEY));
+    }
+
+    /** See {@link HttpSettings#isChosen}. */
+    public boolean isHttpChosen() {
+        return !http.equals(DEFAULT_HTTP);
+    }
+
+    static Optional<RelayConfiguration> read(Section file) {
+        List<Entry<ValidatorSettings>> validators = file.read(VALIDATOR).orElse(List.of());
+        if (validators.isEmpty() && file.has(VALIDATOR) && file.isSound(VALIDATOR)) {
+            file.problem(VALIDATOR, MessageCode.CONFIGURATION_MISSING_KEY, "a relay needs at least one validator node");
+        }
+        Set<String> addresses = new HashSet<>();
+        for (Entry<ValidatorSettings> entry : validators) {
+            if (!addresses.add(entry.value().address().toString())) {
+                entry.section()
+                        .problem(
+                                ValidatorSettings.ADDR,
+                                MessageCode.CONFIGURATION_CONFLICT,
+                                "this node is configured twice");
+            }
+            if (!entry.value().key().map(key -> key.matches("[0-9A-Fa-f]{40}")).orElse(true)) {
+                entry.section()
+                        .problem(
+                                ValidatorSettings.KEY,
+                                MessageCode.CONFIGURATION_BAD_VALUE,
+                                "a relay names a key by its address: the 40 hex digits that cluster status shows");
+            }
+        }
+        return file.ifSound(() -> {
+            Own own = file.value(RELAY_TABLE);
+            return new RelayConfiguration(
+                    file.reading().file(),
+                    own.members(),
+                    own.http(),
+                    file.value(Configuration.LOG),
+                    validators.stream()
+                            .map(Entry::value)
+                            .map(one -> one.key()
+                                    .map(key -> one.choosing(key.toUpperCase(Locale.ROOT)))
+                                    .orElse(one))
+                            .toList());
+        });
+    }
+}

@@ -1,0 +1,155 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.secretconnection.IdentityKey;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Place;
+import io.raftkms.signer.config.Section.Table;
+import io.raftkms.signer.signing.keys.IdentityKeyFile;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.link.LinkMode;
+import io.raftkms.signer.signing.link.LinkSettings;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One validator node, {@code [[validator]]}, as in tmkms.toml.
+ *
+ * @param secretKey absolute path of the identity key for the encrypted connection to the node; not used for a unix socket
+ * @param key name of the consensus key that signs for the node, if the configuration names one
+ * @param maxHeight the last height that is signed for the node
+ */
+public record ValidatorSettings(
+        ValidatorAddress address, String chainId, Path secretKey, Optional<String> key, OptionalLong maxHeight) {
+    static final Key<ValidatorAddress> ADDR = Key.required(
+            "addr",
+            ValueTypes.matching("`" + ValidatorAddress.FORM + "`", "(?s).{1,4200}")
+                    .then("`" + ValidatorAddress.FORM + "`", ValidatorSettings::readAddress, Object::toString),
+            "The node's `priv_validator_laddr`, as this member reaches it. `id@` pins the node's id. On"
+                    + " `tcp://`, stock nodes choose a new id at every start. On `noise://` (CometBFT v0.40) the pin is"
+                    + " required: the node's peer id, or its node id of 40 hex digits.");
+    static final Key<String> CHAIN_ID =
+            Key.required("chain_id", ChainSettings.CHAIN_ID, "Which `[[chain]]` the node is on.");
+    static final Key<Path> SECRET_KEY = Key.optional(
+            "secret_key",
+            ValueTypes.path(),
+            Path.of("secrets/kms-identity.key"),
+            "Identity key of the encrypted connection over TCP: base64 of 32 bytes, as `init` writes it. Not a consensus"
+                    + " key. For `noise://`, all members need the same one.");
+    static final Key<String> KEY = Key.unset(
+            "key",
+            ValueTypes.matching("name of a key, or path of a key file", "[^\\x00]{1,4096}"),
+            "the chain's only key",
+            "Which key the node has, when the chain has several: its `name`, or the `path` of a key file.");
+    static final Key<Long> MAX_HEIGHT = Key.unset(
+            "max_height", ValueTypes.quotedHeight(), "no limit", "Heights above it are refused to this node.");
+    static final Key<Boolean> RECONNECT = Key.unused("reconnect", ValueTypes.bool(), "raftkms always reconnects.");
+    static final Key<Integer> TIMEOUT =
+            Key.unused("timeout", ValueTypes.integer(0, 65_535), "Timeouts follow the node's own limits.");
+    static final Key<String> PROTOCOL_VERSION =
+            Key.unused("protocol_version", ValueTypes.text(32), "Every dialect is understood without a setting.");
+
+    static final Table TABLE = new Table(
+            "[[validator]]",
+            "One for each validator node to connect to.",
+            List.of(ADDR, CHAIN_ID, SECRET_KEY, KEY, MAX_HEIGHT, RECONNECT, TIMEOUT, PROTOCOL_VERSION));
+
+    /** Other ports of a node, by their numbers in its first configuration. */
+    private static final Map<Integer, String> OTHER_PORTS =
+            Map.of(26656, "its P2P port", 26657, "its RPC port", 26660, "its port for metrics");
+
+    static Optional<ValidatorSettings> read(Section section) {
+        if (section.read(ADDR).orElse(null) instanceof ValidatorAddress.Tcp node) {
+            doubt(node).ifPresent(text -> section.notice(ADDR, text));
+        }
+        return section.ifSound(() -> new ValidatorSettings(
+                section.value(ADDR),
+                section.value(CHAIN_ID),
+                section.value(SECRET_KEY),
+                section.read(KEY),
+                section.read(MAX_HEIGHT).map(OptionalLong::of).orElseGet(OptionalLong::empty)));
+    }
+
+    /** What is probably meant otherwise, though it can be right. */
+    private static Optional<String> doubt(ValidatorAddress.Tcp node) {
+        if (OTHER_PORTS.containsKey(node.port())) {
+            return Optional.of("port " + node.port() + " of a node is usually " + OTHER_PORTS.get(node.port())
+                    + "; signers belong on the port of its priv_validator_laddr");
+        }
+        return SocketAddressText.isEveryAddress(node.host())
+                ? Optional.of(
+                        node.host() + " is where a node listens, on every address of its host; taken as the node on"
+                                + " this member's own host")
+                : Optional.empty();
+    }
+
+    private static Optional<ValidatorAddress> readAddress(String text, Place place) {
+        Optional<ValidatorAddress> address =
+                ValidatorAddress.parse(text, place.reading().home());
+        if (address.isEmpty()) {
+            place.problem(
+                    MessageCode.CONFIGURATION_BAD_VALUE,
+                    ValueTypes.quoted(text) + " " + ValidatorSettings.addressRefusal(text));
+        } else if (address.get() instanceof ValidatorAddress.Unix unix && !SocketPath.fits(unix.path())) {
+            place.problem(MessageCode.SOCKET_PATH_TOO_LONG, SocketPath.tooLong(unix.path()));
+        } else if (address.get() instanceof ValidatorAddress.Unix) {
+            Placeholder.reportInPath(text.substring("unix://".length()), place);
+        } else {
+            Placeholder.reportInName(text, place);
+        }
+        return address;
+    }
+
+    /**
+     * The link to this node.
+     *
+     * @throws KeyFaultException if its identity key cannot be read
+     */
+    public LinkSettings link(IdentityKeyFile identities, LinkMode mode, boolean rawBytes) throws KeyFaultException {
+        Optional<IdentityKey> identity = Optional.empty();
+        if (address instanceof ValidatorAddress.Tcp) {
+            try (SecretSeed seed = address.isNoise() ? identities.readShared(secretKey) : identities.read(secretKey)) {
+                identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
+            }
+        }
+        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes);
+    }
+
+    /** Why {@link ValidatorAddress#parse} does not accept a text as an address; this ends a sentence about the text. */
+    public static String addressRefusal(String text) {
+        if (text.startsWith(ValidatorAddress.NOISE)) {
+            int at = text.indexOf('@');
+            if (at >= 0
+                    && ValidatorAddress.readNoisePin(text.substring(ValidatorAddress.NOISE.length(), at))
+                            .isPresent()) {
+                return ValueTypes.addressRefusal(
+                        text,
+                        ValidatorAddress.NOISE + "id@host:port",
+                        ValidatorAddress.NOISE + "12D3KooW...@10.0.0.5:26658");
+            }
+            return "lacks the node's id in noise://id@host:port. Give what \"cometbft show-node-id --libp2p\" prints"
+                    + " on the node (12D3KooW and 44 more characters; its node_key.json must be Ed25519), or the 40"
+                    + " hex digits of \"P2P Node ID\" in its log";
+        }
+        Matcher scheme =
+                Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);
+        if (!scheme.matches() || List.of("tcp://", "unix://").contains(scheme.group(1))) {
+            return ValueTypes.addressRefusal(text, ValidatorAddress.FORM, "tcp://10.0.0.5:26658");
+        }
+        return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp://,"
+                + " noise:// or unix:// (priv_validator_laddr), and give that address as " + ValidatorAddress.FORM;
+    }
+
+    /** The same, with the key's own name for the key. */
+    ValidatorSettings choosing(String name) {
+        return new ValidatorSettings(address, chainId, secretKey, Optional.of(name), maxHeight);
+    }
+}

@@ -1,0 +1,332 @@
+package io.raftkms.signer.devices;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A consensus key in a device. It has a thread of its own, so a device that hangs delays nothing but its own key. After
+ * a failure the session is opened again, once for each signature: devices forget sessions.
+ */
+public final class DeviceConsensusKey implements ConsensusKey {
+    private static final Logger LOG = LoggerFactory.getLogger(DeviceConsensusKey.class);
+    private static final Duration START = Duration.ofSeconds(15);
+    /** How many deadlines a start waits if the public key is known: the key can be opened later, too. */
+    private static final int PATIENCE_WITH_KNOWN = 5;
+    /** Devices end their calls much earlier, but nobody can end a call of a PKCS#11 module. */
+    private static final Duration STUCK = Duration.ofSeconds(10);
+    /** Devices end their calls themselves at the deadline, and say more than that it has passed. */
+    private static final Duration TIME_TO_EXPLAIN = Duration.ofMillis(100);
+
+    private final String name;
+    private final KeyDevice device;
+    private final ConsensusPublicKey publicKey;
+    private final KeyThread thread;
+    /** What the device said at its last failure; empty after a signature. */
+    private volatile String trouble = "";
+    /** Used on the thread of the key only. */
+    private boolean open;
+
+    private DeviceConsensusKey(
+            String name, KeyDevice device, ConsensusPublicKey publicKey, KeyThread thread, boolean open) {
+        this.name = name;
+        this.device = device;
+        this.publicKey = publicKey;
+        this.thread = thread;
+        this.open = open;
+    }
+
+    /** As {@link #open(String, KeyDevice, Optional, DeviceNotes)}, without notes. */
+    public static DeviceConsensusKey open(String name, KeyDevice device, Optional<ConsensusPublicKey> expected)
+            throws KeyFaultException {
+        return open(name, device, expected, DeviceNotes.NONE);
+    }
+
+    /**
+     * Opens the device. If it does not answer now and the public key is known, it is tried again later, because a
+     * member without its key still helps the others to commit.
+     *
+     * @param name of the key, for messages and notes
+     * @param device belongs to this key from now on, which closes it
+     * @param expected the public key that the device must have
+     * @param notes have the public key that the device had before; it may have another one now
+     * @throws KeyFaultException if the device has another key than expected, or if it does not answer and nobody knows
+     *     its public key
+     */
+    public static DeviceConsensusKey open(
+            String name, KeyDevice device, Optional<ConsensusPublicKey> expected, DeviceNotes notes)
+            throws KeyFaultException {
+        return open(name, device, expected, notes, new KeyThread("key-" + name, System::nanoTime));
+    }
+
+    static DeviceConsensusKey open(
+            String name, KeyDevice device, Optional<ConsensusPublicKey> expected, DeviceNotes notes, KeyThread thread)
+            throws KeyFaultException {
+        Optional<ConsensusPublicKey> known = expected.or(() -> notes.publicKey(name));
+        Duration limit = known.isPresent() ? device.traits().deadline().multipliedBy(PATIENCE_WITH_KNOWN) : START;
+        ConsensusPublicKey found;
+        try {
+            found = thread.run(device::open, limit).join();
+        } catch (CompletionException e) {
+            String reason = reason(e.getCause(), limit);
+            if (known.isEmpty()) {
+                end(thread, device);
+                throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, "key " + name + ": " + reason);
+            }
+            LOG.error("key {} cannot sign yet: {}", name, reason);
+            return new DeviceConsensusKey(name, device, known.get(), thread, false);
+        }
+        if (expected.isPresent() && !expected.get().equals(found)) {
+            end(thread, device);
+            throw new KeyFaultException(MessageCode.KEY_DEVICE_FAILED, otherKey(name, found, expected.get()));
+        }
+        notes.keepPublicKey(name, found);
+        return new DeviceConsensusKey(name, device, found, thread, true);
+    }
+
+    private static String reason(Throwable failure, Duration limit) {
+        return failure instanceof TimeoutException
+                ? "the device does not answer within " + limit.toSeconds() + " s"
+                : String.valueOf(failure.getMessage());
+    }
+
+    private static String otherKey(String name, ConsensusPublicKey found, ConsensusPublicKey expected) {
+        return "the device has another key under the name " + name + ": its address is " + ConsensusAddress.of(found)
+                + ", not " + ConsensusAddress.of(expected) + ". Put the right key there. If this one is right,"
+                + " correct its table in raftkms.toml, and run raftkms reload";
+    }
+
+    @Override
+    public ConsensusPublicKey publicKey() {
+        return publicKey;
+    }
+
+    @Override
+    public KeyTraits traits() {
+        return device.traits();
+    }
+
+    /** Tries again if the device has forgotten the session, which it says soon. */
+    @Override
+    public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
+        return run(
+                () -> {
+                    long begun = System.nanoTime();
+                    boolean hadSession = open;
+                    try {
+                        return signNow(bytes);
+                    } catch (KeyUnusableException e) {
+                        boolean soon = System.nanoTime() - begun
+                                < device.traits().deadline().toNanos() / 2;
+                        boolean tooLong = bytes.size() > device.traits().largestMessage();
+                        if (!hadSession || !soon || tooLong) {
+                            throw e;
+                        }
+                    }
+                    return signNow(bytes);
+                },
+                deadline);
+    }
+
+    @Override
+    public CompletableFuture<Void> checkReachable(Duration deadline) {
+        return run(
+                () -> {
+                    openAgain();
+                    return null;
+                },
+                deadline);
+    }
+
+    private <T> CompletableFuture<T> run(Callable<T> call, Duration deadline) {
+        Duration longest = device.traits().deadline().plus(TIME_TO_EXPLAIN);
+        Callable<T> noted = () -> {
+            try {
+                return call.call();
+            } catch (KeyUnusableException e) {
+                trouble = e.getMessage();
+                throw e;
+            }
+        };
+        CompletableFuture<T> answered = new CompletableFuture<>();
+        thread.run(noted, deadline.compareTo(longest) < 0 ? deadline : longest).whenComplete((answer, failure) -> {
+            if (failure == null) {
+                answered.complete(answer);
+            } else {
+                answered.completeExceptionally(
+                        failure instanceof TimeoutException ? new TimeoutException(late()) : failure);
+            }
+        });
+        return answered;
+    }
+
+    private String late() {
+        String last = trouble;
+        String said = last.isEmpty()
+                ? device.traits().place() + " gives no signature with key " + name
+                        + " in time: see whether it works, and whether this host reaches it"
+                : last;
+        return thread.busy().compareTo(STUCK) < 0
+                ? said
+                : said + ". A call to it has not returned for more than " + STUCK.toSeconds()
+                        + " s: restart this member once the device works";
+    }
+
+    private ByteString signNow(ByteString bytes) throws KeyUnusableException {
+        if (!open) {
+            openAgain();
+        }
+        // Until the device has signed.
+        open = false;
+        ByteString signature = device.sign(bytes);
+        open = true;
+        trouble = "";
+        return signature;
+    }
+
+    private void openAgain() throws KeyUnusableException {
+        open = false;
+        ConsensusPublicKey found = device.open();
+        if (!found.equals(publicKey)) {
+            throw new KeyUnusableException(otherKey(name, found, publicKey));
+        }
+        open = true;
+    }
+
+    @Override
+    public void close() {
+        end(thread, device);
+    }
+
+    /** The device is closed on the thread that uses it, after the signature that may be under way. */
+    private static void end(KeyThread thread, KeyDevice device) {
+        thread.closeAfter(device::close);
+    }
+
+    @Override
+    public String toString() {
+        return "DeviceConsensusKey[" + name + ", " + ConsensusAddress.of(publicKey) + "]";
+    }
+
+    /** The one thread of a key, with a short queue: a slow key store delays its own key and nothing else. */
+    static final class KeyThread {
+        /** A validator node asks for one signature at a time; many at once mean that something is wrong. */
+        private static final int QUEUE = 64;
+
+        private final ThreadPoolExecutor executor;
+        private final LongSupplier nanoTime;
+        /** When the work began that is under way. */
+        private volatile Optional<Long> begun = Optional.empty();
+
+        /** @param nanoTime as {@link System#nanoTime} */
+        KeyThread(String name, LongSupplier nanoTime) {
+            this.nanoTime = nanoTime;
+            this.executor = new ThreadPoolExecutor(
+                    1, 1, 0, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE), DaemonThreads.named(name));
+        }
+
+        /** How long the work has taken that is under way; zero if there is none. */
+        Duration busy() {
+            return begun.map(since -> Duration.ofNanos(nanoTime.getAsLong() - since))
+                    .orElse(Duration.ZERO);
+        }
+
+        private <T> Callable<T> timed(Callable<T> work) {
+            return () -> {
+                begun = Optional.of(nanoTime.getAsLong());
+                try {
+                    return work.call();
+                } finally {
+                    begun = Optional.empty();
+                }
+            };
+        }
+
+        /** Runs the work; failures as {@link ConsensusKey#sign} says. */
+        <T> CompletableFuture<T> run(Callable<T> work, Duration deadline) {
+            Task<T> task = new Task<>(timed(work));
+            if (deadline.isNegative() || deadline.isZero()) {
+                task.result.completeExceptionally(new TimeoutException("no time was left to sign"));
+                return task.result;
+            }
+            task.result.orTimeout(deadline.toNanos(), TimeUnit.NANOSECONDS);
+            try {
+                executor.execute(task);
+            } catch (RejectedExecutionException e) {
+                task.fail(executor.isShutdown() ? "the key is closed" : QUEUE + " signatures of the key are waiting");
+            }
+            // A device that hangs would fill the queue with requests that nobody waits for.
+            task.result.whenComplete((done, failure) -> executor.remove(task));
+            return task.result;
+        }
+
+        /** Ends the thread after this last step, which follows the work that is under way. What waits fails. */
+        void closeAfter(Runnable last) {
+            List<Runnable> waiting = new ArrayList<>();
+            executor.getQueue().drainTo(waiting);
+            for (Runnable task : waiting) {
+                ((Task<?>) task).fail("the key was closed");
+            }
+            Task<Void> end = new Task<>(() -> {
+                last.run();
+                return null;
+            });
+            try {
+                executor.execute(end);
+            } catch (RejectedExecutionException e) {
+                // Closed before.
+            }
+            executor.shutdown();
+        }
+
+        private record Task<T>(Callable<T> work, CompletableFuture<T> result) implements Runnable {
+            Task(Callable<T> work) {
+                this(work, new CompletableFuture<>());
+            }
+
+            /** Whoever asked is gone after the deadline, so there is nobody to sign for. */
+            @Override
+            public void run() {
+                if (result.isDone()) {
+                    return;
+                }
+                try {
+                    result.complete(work.call());
+                } catch (KeyUnusableException e) {
+                    result.completeExceptionally(e);
+                } catch (Exception e) {
+                    result.completeExceptionally(new KeyUnusableException("signing failed: " + PlainCause.of(e), e));
+                } catch (Error e) {
+                    result.completeExceptionally(new KeyUnusableException("signing failed: " + PlainCause.of(e), e));
+                    throw e;
+                }
+            }
+
+            void fail(String why) {
+                result.completeExceptionally(new KeyUnusableException(why));
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package io.raftkms.signer.devices;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+
+/**
+ * A connection to one key in a device or service, which signs by itself. {@link DeviceConsensusKey} calls it on one thread, and
+ * opens it again after every failure. A call may block; it should end by itself soon after the deadline of
+ * {@link #traits()}.
+ */
+public interface KeyDevice extends AutoCloseable {
+    /** What the key can do; known without a connection. */
+    KeyTraits traits();
+
+    /**
+     * Opens a session and finds the key. Ends an earlier session, which may be broken.
+     *
+     * @return its public key, as the device gives it
+     * @throws KeyUnusableException with the cause and what to do
+     */
+    ConsensusPublicKey open() throws KeyUnusableException;
+
+    /**
+     * Signs exactly these bytes in the open session. The caller verifies the signature.
+     *
+     * @throws KeyUnusableException with the cause and what to do
+     */
+    ByteString sign(ByteString bytes) throws KeyUnusableException;
+
+    /** Ends the session, also one that is broken; does nothing without one. It may be opened again. */
+    @Override
+    void close();
+}

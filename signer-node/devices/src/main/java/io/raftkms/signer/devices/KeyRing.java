@@ -1,0 +1,151 @@
+package io.raftkms.signer.devices;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ThresholdKey;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The consensus keys of this member, by chain. A key may sign on several chains, and a chain may have several keys; in
+ * that case a validator node's {@code key = "NAME"} selects one. Every key from this ring verifies its own signatures.
+ */
+public final class KeyRing implements AutoCloseable {
+    private record Place(String chainId, String name, VerifiedKey key) {}
+
+    private final Map<ConsensusPublicKey, VerifiedKey> keys = new LinkedHashMap<>();
+    private final List<Place> places = new ArrayList<>();
+
+    private KeyRing() {}
+
+    /**
+     * Opens every key.
+     *
+     * @throws KeyFaultException for the first key that cannot be used, and if a chain has the same key twice; the keys
+     *     that were opened before are closed
+     */
+    public static KeyRing load(List<KeySettings> all, KeyStores store) throws KeyFaultException {
+        KeyRing ring = new KeyRing();
+        try {
+            for (KeySettings settings : all) {
+                ring.add(settings, store.open(settings));
+            }
+            return ring;
+        } catch (KeyFaultException | RuntimeException e) {
+            ring.close();
+            throw e;
+        }
+    }
+
+    private void add(KeySettings settings, ConsensusKey opened) throws KeyFaultException {
+        ConsensusPublicKey publicKey = opened.publicKey();
+        VerifiedKey key = keys.get(publicKey);
+        if (key != null && key.share().isPresent() != (opened instanceof ThresholdKey)) {
+            opened.close();
+            throw new KeyFaultException(
+                    MessageCode.CONFIGURATION_CONFLICT,
+                    "this member has both the whole key " + ConsensusAddress.of(publicKey) + " and a share of it");
+        }
+        if (key == null) {
+            key = new VerifiedKey(opened, publicKey);
+            keys.put(publicKey, key);
+        } else {
+            opened.close();
+        }
+        for (String chainId : settings.chainIds()) {
+            requireNew(chainId, settings.name(), publicKey);
+            places.add(new Place(chainId, settings.name(), key));
+        }
+    }
+
+    private void requireNew(String chainId, String name, ConsensusPublicKey publicKey) throws KeyFaultException {
+        for (Place place : places) {
+            if (place.chainId.equals(chainId) && place.key.publicKey().equals(publicKey)) {
+                throw new KeyFaultException(
+                        MessageCode.CONFIGURATION_CONFLICT,
+                        "chain " + chainId + " has the key of address " + ConsensusAddress.of(publicKey) + " twice: in "
+                                + place.name + " and " + name);
+            }
+        }
+    }
+
+    public Collection<VerifiedKey> keys() {
+        return List.copyOf(keys.values());
+    }
+
+    /** The keys of a chain, in the order of the configuration; empty if the chain has none. */
+    public List<VerifiedKey> keysOf(String chainId) {
+        return placesOf(chainId).stream().map(Place::key).toList();
+    }
+
+    /** The key of a chain with this public key. */
+    public Optional<VerifiedKey> find(String chainId, ConsensusPublicKey publicKey) {
+        return keysOf(chainId).stream()
+                .filter(key -> key.publicKey().equals(publicKey))
+                .findFirst();
+    }
+
+    /**
+     * Returns the only key of a chain.
+     *
+     * @throws KeyFaultException if there is none, or several
+     */
+    public VerifiedKey only(String chainId) throws KeyFaultException {
+        List<Place> found = placesOf(chainId);
+        if (found.size() > 1) {
+            throw new KeyFaultException(
+                    MessageCode.CONFIGURATION_AMBIGUOUS_KEY,
+                    "chain " + chainId + " has " + found.size() + " keys (" + names(found)
+                            + "): choose with key = \"NAME\"");
+        }
+        if (found.isEmpty()) {
+            throw new KeyFaultException(MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key");
+        }
+        return found.get(0).key;
+    }
+
+    /**
+     * Returns the key that a validator node has selected for a chain.
+     *
+     * @throws KeyFaultException if the chain has no key of that name
+     */
+    public VerifiedKey named(String chainId, String name) throws KeyFaultException {
+        List<Place> found = placesOf(chainId);
+        for (Place place : found) {
+            if (place.name.equals(name)) {
+                return place.key;
+            }
+        }
+        String others = found.isEmpty() ? "it has none" : "it has " + names(found);
+        throw new KeyFaultException(
+                MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key " + name + "; " + others);
+    }
+
+    @Override
+    public void close() {
+        keys.values().forEach(VerifiedKey::close);
+    }
+
+    private List<Place> placesOf(String chainId) {
+        return places.stream().filter(place -> place.chainId.equals(chainId)).toList();
+    }
+
+    private static String names(List<Place> found) {
+        return found.stream().map(place -> place.name).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public String toString() {
+        return "KeyRing" + keys.values();
+    }
+}

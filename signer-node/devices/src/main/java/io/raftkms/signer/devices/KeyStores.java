@@ -1,0 +1,109 @@
+package io.raftkms.signer.devices;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.DeviceSettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.config.KeySettings.ThresholdSettings;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.Cosigning;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.ShareUnlocker;
+import io.raftkms.signer.signing.keys.SoftsignConsensusKey;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import io.raftkms.signer.signing.keys.ThresholdKey;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/** Opens keys in files and devices. */
+public final class KeyStores {
+    private final SoftsignKeyFile files;
+    private final SecretFile secrets;
+    private final DeviceNotes notes;
+    private final ShareUnlocker unlocker;
+    private final Cosigning cosigning;
+
+    /** Opens encrypted shares only with passphrases that are in files, and cannot sign with shares. */
+    public KeyStores(SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes) {
+        this(files, secrets, notes, Passphrases.stored(secrets), Cosigning.NONE);
+    }
+
+    public KeyStores(
+            SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes, ShareUnlocker unlocker, Cosigning cosigning) {
+        this.unlocker = unlocker;
+        this.cosigning = cosigning;
+        this.files = files;
+        this.secrets = secrets;
+        this.notes = notes;
+    }
+
+    /** For commands, which ask for no passphrase. */
+    public static KeyStores forCommands(SecretFile secrets, Path dataDirectory) {
+        return new KeyStores(new SoftsignKeyFile(secrets), secrets, DeviceNotes.forCommands(dataDirectory));
+    }
+
+    public SoftsignKeyFile files() {
+        return files;
+    }
+
+    /**
+     * Reads a key file.
+     *
+     * @return the secret, which the caller destroys
+     * @throws KeyFaultException also if it has another public key than configured
+     */
+    public SecretSeed read(SoftsignSettings file) throws KeyFaultException {
+        SecretSeed seed = files.read(file.path(), file.format(), file.passphraseFile());
+        ConsensusPublicKey found = seed.publicKey();
+        if (file.publicKey().isEmpty() || file.publicKey().get().equals(found)) {
+            return seed;
+        }
+        seed.destroy();
+        throw new KeyFaultException(
+                MessageCode.KEY_DAMAGED,
+                file.path() + " has the key of address " + ConsensusAddress.of(found) + ", not that of public_key, "
+                        + ConsensusAddress.of(file.publicKey().get()),
+                "Copy the right key file again, or correct public_key.");
+    }
+
+    /** Reads a share file. */
+    public ShareKeyFile read(ThresholdSettings share) throws KeyFaultException {
+        return ShareKeyFile.open(secrets, share.path(), unlocker, share.passphraseFile());
+    }
+
+    /**
+     * Opens a key, which the caller closes.
+     *
+     * @throws KeyFaultException if the key cannot be used
+     */
+    public ConsensusKey open(KeySettings settings) throws KeyFaultException {
+        if (settings instanceof SoftsignSettings file) {
+            return new SoftsignConsensusKey(read(file));
+        }
+        if (settings instanceof ThresholdSettings share) {
+            return new ThresholdKey(read(share), cosigning);
+        }
+        DeviceSettings device = (DeviceSettings) settings;
+        return DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);
+    }
+
+    private KeyDevice device(DeviceSettings settings) throws KeyFaultException {
+        for (DeviceProvider provider : ServiceLoader.load(DeviceProvider.class, KeyStores.class.getClassLoader())) {
+            Optional<KeyDevice> device = provider.device(settings, secrets, notes);
+            if (device.isPresent()) {
+                return device.get();
+            }
+        }
+        throw new KeyFaultException(
+                MessageCode.UNSUPPORTED_PROVIDER,
+                "key " + settings.name() + ": this program was built without the module for its provider",
+                "Use a released program, which has all providers.");
+    }
+}

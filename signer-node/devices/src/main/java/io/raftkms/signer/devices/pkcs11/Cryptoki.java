@@ -1,0 +1,254 @@
+package io.raftkms.signer.devices.pkcs11;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The functions of a PKCS#11 module that signing needs, each named after its C function. Sessions and objects are
+ * handles that the module gives out.
+ */
+interface Cryptoki {
+    long EDDSA = 0x1057;
+
+    /** What the headers of Thales Luna call {@code CKM_EDDSA}: a number of its own, from before the standard had one. */
+    long EDDSA_OF_LUNA = 0x80000C03L;
+
+    void initialize() throws CryptokiException;
+
+    /** {@code C_Finalize}: ends the sessions of the whole process. */
+    void finish() throws CryptokiException;
+
+    /** {@code C_GetSlotList} and {@code C_GetTokenInfo}: the tokens that are present. */
+    List<Token> tokens() throws CryptokiException;
+
+    /** {@code C_OpenSession}, for reading and signing. */
+    long openSession(long slot) throws CryptokiException;
+
+    /** {@code C_CloseSession}; with the last session of a token, the process is logged out of it. */
+    void closeSession(long session) throws CryptokiException;
+
+    /**
+     * {@code C_Login} as the user, which counts for all sessions that this process has with the token.
+     *
+     * @param pin stays the caller's, who wipes it
+     */
+    void login(long session, byte[] pin) throws CryptokiException;
+
+    /** {@code C_FindObjects}: the objects that have all of these attributes. */
+    List<Long> find(long session, List<Attribute> attributes) throws CryptokiException;
+
+    /** {@code C_GetAttributeValue}; empty if the object does not have the attribute, or does not show it. */
+    Optional<byte[]> attribute(long session, long object, long type) throws CryptokiException;
+
+    /** {@code C_SignInit} with a mechanism that has no parameter, and {@code C_Sign}. */
+    byte[] sign(long session, long mechanism, long key, byte[] message) throws CryptokiException;
+
+    /**
+     * An attribute of an object in a token.
+     *
+     * @param type {@code CKA_...}
+     */
+    record Attribute(long type, byte[] value) {
+        static final long CLASS = 0x0;
+        static final long LABEL = 0x3;
+        static final long ID = 0x102;
+        static final long PUBLIC_KEY_INFO = 0x129;
+        static final long EC_POINT = 0x181;
+
+        static final long PUBLIC_KEY = 2;
+        static final long PRIVATE_KEY = 3;
+
+        /** {@code CKA_CLASS}, which is a C {@code long}. */
+        static Attribute ofClass(long objectClass) {
+            return new Attribute(
+                    CLASS,
+                    ByteBuffer.allocate(Long.BYTES)
+                            .order(ByteOrder.nativeOrder())
+                            .putLong(objectClass)
+                            .array());
+        }
+    }
+
+    /**
+     * A token that is present.
+     *
+     * @param slot handle of the slot that it is in
+     * @param flags {@code CKF_...}
+     */
+    record Token(long slot, String label, String serial, long flags) {
+        /** Size of {@code CK_TOKEN_INFO} on 64-bit Linux. */
+        static final int INFO_BYTES = 208;
+
+        private static final long INITIALIZED = 0x400;
+        private static final long FEW_TRIES_LEFT = 0x10000;
+        private static final long ONE_TRY_LEFT = 0x20000;
+        private static final long LOCKED = 0x40000;
+
+        private static final int LABEL_BYTES = 32;
+        private static final int SERIAL_AT = 80;
+        private static final int SERIAL_BYTES = 16;
+        private static final int FLAGS_AT = 96;
+
+        /**
+         * Reads a {@code CK_TOKEN_INFO}.
+         *
+         * @param info {@link #INFO_BYTES} long
+         */
+        static Token of(long slot, byte[] info) {
+            long flags = ByteBuffer.wrap(info).order(ByteOrder.nativeOrder()).getLong(FLAGS_AT);
+            return new Token(slot, text(info, 0, LABEL_BYTES), text(info, SERIAL_AT, SERIAL_BYTES), flags);
+        }
+
+        /** Texts are filled up with blanks; some makers use zeros. */
+        private static String text(byte[] info, int offset, int length) {
+            return new String(info, offset, length, StandardCharsets.UTF_8)
+                    .replace('\0', ' ')
+                    .stripTrailing();
+        }
+
+        /** An empty slot of a software token also looks like a token. */
+        boolean isInitialized() {
+            return (flags & INITIALIZED) != 0;
+        }
+
+        boolean isPinLocked() {
+            return (flags & LOCKED) != 0;
+        }
+
+        boolean hasOneTryLeft() {
+            return (flags & ONE_TRY_LEFT) != 0;
+        }
+
+        /** What the token says about further wrong PINs, to follow a sentence; empty if it says nothing. */
+        String triesLeft() {
+            if (isPinLocked()) {
+                return "; the PIN is locked now";
+            }
+            if (hasOneTryLeft()) {
+                return "; one try is left";
+            }
+            return (flags & FEW_TRIES_LEFT) != 0 ? "; few tries are left" : "";
+        }
+
+        @Override
+        public String toString() {
+            return "\"" + label + "\" (serial number " + serial + ")";
+        }
+    }
+
+    /** A function of a PKCS#11 module failed. The message says what it means, what to do, and names function and code. */
+    static final class CryptokiException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final ReturnValue value;
+
+        CryptokiException(String function, long code) {
+            super(ReturnValue.of(code).meaning() + " (" + function + ": " + ReturnValue.name(code) + ")");
+            this.value = ReturnValue.of(code);
+        }
+
+        /** The code, as far as it is known. */
+        ReturnValue value() {
+            return value;
+        }
+    }
+
+    /** What functions of PKCS#11 return, {@code CKR_...}, with its meaning for operators. */
+    enum ReturnValue {
+        OK(0x0, "it works"),
+        HOST_MEMORY(0x2, "the module got no memory: give this process more"),
+        SLOT_ID_INVALID(0x3, "the token is no longer in its slot: plug it in"),
+        GENERAL_ERROR(0x5, "the module failed: see its own log, and whether it finds its configuration"),
+        FUNCTION_FAILED(0x6, "the device failed: see the module's own log"),
+        ARGUMENTS_BAD(0x7, "the module does not take what it was given: install a newer one"),
+        CANT_LOCK(0xA, "the module cannot be used by several threads: install a newer one"),
+        ATTRIBUTE_SENSITIVE(0x11, "the device does not show it"),
+        ATTRIBUTE_TYPE_INVALID(0x12, "the device does not have it"),
+        DATA_INVALID(0x20, "the device does not sign such a message"),
+        DATA_LEN_RANGE(0x21, "the message is too long for the device: make vote extensions shorter"),
+        DEVICE_ERROR(0x30, "the device failed or cannot be reached: check it, its connection and the module's own log"),
+        DEVICE_MEMORY(0x31, "the device has no memory left: close sessions of other programs"),
+        DEVICE_REMOVED(0x32, "the device is gone: plug it in, or restore its connection"),
+        FUNCTION_CANCELED(0x50, "the device gave up: see whether somebody else uses it"),
+        FUNCTION_NOT_SUPPORTED(0x54, "the device cannot do this: it needs Ed25519 signatures (CKM_EDDSA)"),
+        KEY_HANDLE_INVALID(0x60, "the key is gone: see whether somebody has deleted it"),
+        KEY_SIZE_RANGE(0x62, "the key is no Ed25519 key: create one"),
+        KEY_TYPE_INCONSISTENT(0x63, "the key is no Ed25519 key: create one"),
+        KEY_FUNCTION_NOT_PERMITTED(0x68, "the key may not sign: create one with CKA_SIGN"),
+        MECHANISM_INVALID(
+                0x70,
+                "the device cannot sign with this key, or not at all with Ed25519 (CKM_EDDSA): see `pkcs11-tool -M`, and"
+                        + " the maker's notes on firmware and FIPS mode"),
+        MECHANISM_PARAM_INVALID(
+                0x71, "the device wants another kind of Ed25519 signature: update its firmware and module"),
+        PIN_INCORRECT(0xA0, "the PIN is wrong"),
+        PIN_INVALID(0xA1, "the PIN has characters that the device does not take"),
+        PIN_LEN_RANGE(0xA2, "the PIN is too short or too long"),
+        PIN_EXPIRED(0xA3, "the PIN has expired: set a new one"),
+        PIN_LOCKED(0xA4, "the PIN is locked after too many wrong ones: unlock it as security officer"),
+        SESSION_CLOSED(0xB0, "the session was closed"),
+        SESSION_COUNT(0xB1, "the device has no session left: close those of other programs"),
+        SESSION_HANDLE_INVALID(0xB3, "the device has forgotten the session"),
+        TOKEN_NOT_PRESENT(0xE0, "the token is gone: plug it in, or restore its connection"),
+        TOKEN_NOT_RECOGNIZED(0xE1, "the module does not know this kind of token: install the one of its maker"),
+        USER_ALREADY_LOGGED_IN(0x100, "somebody is logged in"),
+        USER_NOT_LOGGED_IN(
+                0x101,
+                "the device has logged this process out, or it wants the PIN for each signature: such a key cannot be"
+                        + " used, create one without CKA_ALWAYS_AUTHENTICATE"),
+        USER_PIN_NOT_INITIALIZED(0x102, "the token has no user PIN: set one as security officer"),
+        USER_ANOTHER_ALREADY_LOGGED_IN(0x104, "the security officer is logged in: log out there"),
+        BUFFER_TOO_SMALL(0x150, "the device returns more than expected: the key is no Ed25519 key"),
+        CRYPTOKI_NOT_INITIALIZED(0x190, "the module was shut down"),
+        CRYPTOKI_ALREADY_INITIALIZED(0x191, "the module is in use"),
+        UNKNOWN(-1, "the device refuses: look the code up in its maker's manual");
+
+        private final long code;
+        private final String meaning;
+
+        ReturnValue(long code, String meaning) {
+            this.code = code;
+            this.meaning = meaning;
+        }
+
+        static ReturnValue of(long code) {
+            return Arrays.stream(values())
+                    .filter(value -> value.code == code)
+                    .findFirst()
+                    .orElse(UNKNOWN);
+        }
+
+        static String name(long code) {
+            ReturnValue value = of(code);
+            return value == UNKNOWN ? "0x" + Long.toHexString(code) : "CKR_" + value;
+        }
+
+        long code() {
+            return code;
+        }
+
+        String meaning() {
+            return meaning;
+        }
+
+        /** Whether a module that has no better code may mean that the message is too long. */
+        boolean mayBeLengthError() {
+            return switch (this) {
+                case ARGUMENTS_BAD, DATA_INVALID, BUFFER_TOO_SMALL -> true;
+                default -> false;
+            };
+        }
+
+        /** Whether a login failed because of the PIN: the same one will fail again, and may lock the token. */
+        boolean blamesPin() {
+            return switch (this) {
+                case PIN_INCORRECT, PIN_INVALID, PIN_LEN_RANGE, PIN_EXPIRED, PIN_LOCKED -> true;
+                default -> false;
+            };
+        }
+    }
+}

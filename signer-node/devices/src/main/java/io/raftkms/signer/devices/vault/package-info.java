@@ -1,0 +1,2 @@
+/** Consensus keys in the transit engine of Vault or OpenBao. */
+package io.raftkms.signer.devices.vault;

@@ -1,0 +1,2 @@
+/** Consensus keys in a YubiHSM 2. */
+package io.raftkms.signer.devices.yubihsm;

@@ -1,0 +1,158 @@
+package io.raftkms.signer.devices;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.signing.keys.ConsensusKeyTest;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Optional;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KeyRingTest {
+    @TempDir
+    private Path dir;
+
+    private final SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
+    private final SoftsignKeyFile files = new SoftsignKeyFile(secrets);
+    private final SecretSeed first = ConsensusKeyTest.seed("11".repeat(32));
+    private final SecretSeed second = ConsensusKeyTest.seed("22".repeat(32));
+    private Path a;
+    private Path b;
+
+    @BeforeEach
+    void createKeyFiles() throws Exception {
+        a = dir.resolve("a.key");
+        b = dir.resolve("b.json");
+        files.create(a, first);
+        Files.write(b, new PrivValidatorKeyFile(second.ed25519PublicKey(), second).encode());
+        Files.setPosixFilePermissions(b, PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void findsTheOnlyKeyOfAChain() throws Exception {
+        try (KeyRing ring = load(entry(a, "chain-1", "chain-2"), jsonEntry(b, "chain-3"))) {
+            assertThat(ring.only("chain-1").publicKey()).isEqualTo(first.ed25519PublicKey());
+            assertThat(ring.only("chain-2")).isSameAs(ring.only("chain-1"));
+            assertThat(ring.only("chain-3").publicKey()).isEqualTo(second.ed25519PublicKey());
+            assertThat(ring.keys()).hasSize(2);
+            assertThat(ring.find("chain-1", first.ed25519PublicKey())).isPresent();
+            assertThat(ring.find("chain-1", second.ed25519PublicKey())).isEmpty();
+        }
+    }
+
+    @Test
+    void severalKeysOfAChainNeedAChoice() throws Exception {
+        try (KeyRing ring = load(entry(a, "chain-1"), jsonEntry(b, "chain-1"))) {
+            KeyFaultException e = refused(() -> ring.only("chain-1"));
+
+            assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_AMBIGUOUS_KEY);
+            assertThat(e)
+                    .hasMessageContaining("a.key")
+                    .hasMessageContaining("b.json")
+                    .hasMessageContaining("key = ");
+            assertThat(ring.keysOf("chain-1")).hasSize(2);
+            assertThat(ring.named("chain-1", b.toString()).publicKey()).isEqualTo(second.ed25519PublicKey());
+        }
+    }
+
+    @Test
+    void chainWithoutKeyAndForeignChoiceAreNamed() throws Exception {
+        try (KeyRing ring = load(entry(a, "chain-1"))) {
+            assertThat(refused(() -> ring.only("chain-2")).fault()).isEqualTo(MessageCode.CONFIGURATION_NO_KEY);
+            KeyFaultException e = refused(() -> ring.named("chain-1", b.toString()));
+            assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_NO_KEY);
+            assertThat(e).hasMessageContaining("a.key");
+            assertThat(ring.keysOf("chain-2")).isEmpty();
+        }
+    }
+
+    @Test
+    void sameKeyTwiceForAChainIsRefused() throws Exception {
+        Path copy = dir.resolve("copy.key");
+        files.create(copy, first);
+
+        KeyFaultException e = refused(() -> load(entry(a, "chain-1"), entry(copy, "chain-1")));
+
+        assertThat(e.fault()).isEqualTo(MessageCode.CONFIGURATION_CONFLICT);
+        assertThat(e).hasMessageContaining("a.key").hasMessageContaining("copy.key");
+    }
+
+    @Test
+    void sameKeyForTwoChainsIsOneKey() throws Exception {
+        Path copy = dir.resolve("copy.key");
+        files.create(copy, first);
+
+        try (KeyRing ring = load(entry(a, "chain-1"), entry(copy, "chain-2"))) {
+            assertThat(ring.only("chain-1")).isSameAs(ring.only("chain-2"));
+            assertThat(ring.keys()).hasSize(1);
+        }
+    }
+
+    @Test
+    void oneUnusableFileRefusesTheRing() {
+        KeyFaultException e = refused(() -> load(entry(a, "chain-1"), entry(b, "chain-2")));
+
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
+        assertThat(e).hasMessageContaining("b.json");
+    }
+
+    /** An encrypted file from OpenSSL does not show by itself that it was changed. */
+    @Test
+    void fileWithAnotherPublicKeyThanConfiguredIsRefused() throws Exception {
+        SoftsignSettings wrong = new SoftsignSettings(
+                "a",
+                List.of("chain-1"),
+                SoftsignFormat.BASE64,
+                a,
+                Optional.empty(),
+                Optional.of(second.ed25519PublicKey()));
+
+        KeyFaultException e = refused(() -> load(wrong));
+
+        assertThat(e.fault()).isEqualTo(MessageCode.KEY_DAMAGED);
+        assertThat(e)
+                .hasMessageContaining("a.key has the key of address")
+                .hasMessageContaining("not that of public_key");
+        assertThat(e.toDo()).hasValue("Copy the right key file again, or correct public_key.");
+        SoftsignSettings right = new SoftsignSettings(
+                "a",
+                List.of("chain-1"),
+                SoftsignFormat.BASE64,
+                a,
+                Optional.empty(),
+                Optional.of(first.ed25519PublicKey()));
+        load(right).close();
+    }
+
+    private KeyRing load(KeySettings... entries) throws KeyFaultException {
+        return KeyRing.load(List.of(entries), new KeyStores(files, secrets, DeviceNotes.NONE));
+    }
+
+    private static SoftsignSettings entry(Path file, String... chainIds) {
+        return new SoftsignSettings(List.of(chainIds), SoftsignFormat.BASE64, file, Optional.empty());
+    }
+
+    private static SoftsignSettings jsonEntry(Path file, String... chainIds) {
+        return new SoftsignSettings(List.of(chainIds), SoftsignFormat.JSON, file, Optional.empty());
+    }
+
+    private static KeyFaultException refused(ThrowingCallable call) {
+        return catchThrowableOfType(KeyFaultException.class, call);
+    }
+}

@@ -1,0 +1,88 @@
+package io.raftkms.signer.service;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The command that starts the member of a configuration on this host, for hints. If a unit of systemd runs the member,
+ * that is what to start: a member that was started by hand beside it has another user, no limits, and ends with the
+ * terminal.
+ */
+public final class StartLine {
+    /** Exists if systemd runs this host. */
+    private static final Path SYSTEMD = Path.of("/run/systemd/system");
+
+    /** Where units are, their changes ({@code *.service.d}) included; the first place counts. */
+    private static final List<Path> UNITS =
+            List.of(Path.of("/etc/systemd/system"), SYSTEMD, Path.of("/usr/lib/systemd/system"));
+
+    private static final String SERVICE = ".service";
+
+    private final List<Path> units;
+
+    /** @param units directories that are searched for units */
+    StartLine(List<Path> units) {
+        this.units = units;
+    }
+
+    /** @param configuration absolute path of the member's configuration file */
+    public static String of(Path configuration) {
+        return new StartLine(Files.isDirectory(SYSTEMD) ? UNITS : List.of()).forMember(configuration);
+    }
+
+    String forMember(Path configuration) {
+        return units.stream()
+                .flatMap(directory -> unit(directory, configuration).stream())
+                .findFirst()
+                .map(unit -> "systemctl start " + unit)
+                .orElseGet(() -> asItsOwner(configuration) + "raftkms start -c " + shellWord(configuration));
+    }
+
+    /** The name of the unit that runs {@code raftkms start} with this file. */
+    private static Optional<String> unit(Path directory, Path configuration) {
+        Pattern start = Pattern.compile(
+                "(?m)^ExecStart=.* start .*" + Pattern.quote(configuration.toString()) + "(?=[\\s\"']|$)");
+        try (Stream<Path> files = Files.walk(directory, 2)) {
+            return files.filter(Files::isRegularFile)
+                    .filter(file -> file.toString().endsWith(SERVICE)
+                            || file.getParent().toString().endsWith(SERVICE + ".d"))
+                    .filter(file -> start.matcher(text(file)).find())
+                    .map(file -> file.toString().endsWith(SERVICE) ? file : file.getParent())
+                    .map(unit -> unit.getFileName().toString().replaceFirst("\\.service(\\.d)?$", ""))
+                    .findFirst();
+        } catch (IOException | UncheckedIOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
+    private static String text(Path unit) {
+        try {
+            return Files.readString(unit);
+        } catch (IOException unreadable) {
+            return "";
+        }
+    }
+
+    /** Another user than the owner of the home would leave files that the owner cannot read. */
+    private static String asItsOwner(Path configuration) {
+        try {
+            String owner = Files.getOwner(configuration.getParent()).getName();
+            boolean other = !owner.equals("root") && !owner.equals(System.getProperty("user.name"));
+            return other ? "sudo -u " + shellWord(owner) + " " : "";
+        } catch (IOException | UnsupportedOperationException unknown) {
+            return "";
+        }
+    }
+
+    /** The text unchanged if a shell takes it as one word, else in single quotes. */
+    public static String shellWord(Object value) {
+        String text = value.toString();
+        return text.matches("[A-Za-z0-9_./:@%+=,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+}

@@ -1,0 +1,253 @@
+package io.raftkms.signer.service.admin;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.ImportedState;
+import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
+import io.raftkms.signer.service.api.ExportReport;
+import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.export.Bundle;
+import io.raftkms.signer.service.export.ExportFormat;
+import io.raftkms.signer.service.export.SealedFile;
+import io.vertx.ext.web.Router;
+import java.security.GeneralSecurityException;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Exports, on the leader: {@link AdminRoute#EXPORT} of {@link ExportRequest} to {@link ExportReport}. A file that
+ * another signer can read is only ever made from a sealed key. The seal is committed first; repeating the call gives
+ * the file again.
+ *
+ * <p>Such a file cannot say that its mark is unconfirmed, and the next signer trusts it. So an unconfirmed mark is
+ * refused, unless it is still the one that the key was enrolled with: then the file holds only what the operator gave. A
+ * bundle holds the whole state, and is never refused.
+ */
+public final class ExportCommands implements RouteGroup {
+
+    private final ClusterMember member;
+    private final LedgerCommands ledger;
+    private final String clusterId;
+    private final MarkSigner keys;
+    private final BundleSigner bundles;
+    private final Supplier<CompletableFuture<Void>> beforeSeal;
+    private final Predicate<KeyId> outdated;
+    private final Clock clock;
+
+    /** @param outdated whether this member runs from a copy, and the ledger still believes the key's mark */
+    public ExportCommands(
+            ClusterMember member,
+            LedgerCommands ledger,
+            String clusterId,
+            MarkSigner keys,
+            BundleSigner bundles,
+            Supplier<CompletableFuture<Void>> beforeSeal,
+            Predicate<KeyId> outdated,
+            Clock clock) {
+        this.member = member;
+        this.ledger = ledger;
+        this.clusterId = clusterId;
+        this.keys = keys;
+        this.bundles = bundles;
+        this.beforeSeal = beforeSeal;
+        this.outdated = outdated;
+        this.clock = clock;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.CHECK_EXPORT, this::check);
+        AdminRoutes.post(router, AdminRoute.EXPORT, this::export);
+    }
+
+    /** Fails if {@link #export} would refuse the key's mark as unconfirmed; changes nothing, and works on any member. */
+    public CompletableFuture<ExportRequest> check(ExportRequest request) {
+        KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        requireNotOutdated(key);
+        requireTransferable(key, format(request), request);
+        return CompletableFuture.completedFuture(request);
+    }
+
+    private static ExportFormat format(ExportRequest request) {
+        return ExportFormat.named(String.valueOf(request.format()))
+                .orElseThrow(
+                        () -> new CommandException(MessageCode.USAGE, "--format is one of " + ExportFormat.names()));
+    }
+
+    /** Fails with {@link CommandException}. */
+    public CompletableFuture<ExportReport> export(ExportRequest request) {
+        KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        ExportFormat format = format(request);
+        if (format.readByOtherSigners() && !request.last()) {
+            throw new CommandException(
+                    MessageCode.EXPORT_NOT_FINAL, "the key of chain " + key.chainId() + " can still sign here");
+        }
+        ledger.requireLeader();
+        requireNotOutdated(key);
+        if (!request.last()) {
+            return CompletableFuture.completedFuture(bundle(key, false));
+        }
+        requireTransferable(key, format, request);
+        return requireKey(key, format)
+                .thenCompose(able -> beforeSeal.get())
+                .thenCompose(ready -> ledger.submit(new Command.Seal(key)))
+                .thenCompose(answer -> {
+                    if (answer instanceof Answer.Refused refused) {
+                        throw new CommandException(MessageCode.EXPORT_REFUSED, refused.reason());
+                    }
+                    requireTransferable(key, format, request);
+                    return sealed(key, format, ((Answer.Sealed) answer).already());
+                });
+    }
+
+    /** For bundles too: they would show a confirmed mark, and the mark of a sealed key is never made unconfirmed. */
+    private void requireNotOutdated(KeyId key) {
+        if (outdated.test(key)) {
+            throw new CommandException(
+                    MessageCode.MARK_UNCONFIRMED,
+                    "this home was restored or copied, so the key of chain " + key.chainId()
+                            + " may have signed above its high-water mark; nothing was sealed or exported");
+        }
+    }
+
+    private void requireTransferable(KeyId key, ExportFormat format, ExportRequest request) {
+        if (format.readByOtherSigners() && !request.acceptUnconfirmed()) {
+            member.ledger().key(key).filter(state -> !isTransferable(state)).ifPresent(state -> {
+                throw new CommandException(
+                        MessageCode.MARK_UNCONFIRMED,
+                        "chain " + key.chainId() + " has not confirmed the high-water mark "
+                                + state.mark().asMark()
+                                + (state.sealed() ? ", and the key is sealed" : "; nothing was sealed"));
+            });
+        }
+    }
+
+    /** Whether another signer may continue from the mark of this key. */
+    private static boolean isTransferable(KeyState state) {
+        return state.doubt().stream().allMatch(doubt -> doubt.trust() != MarkTrust.NONE && state.unused());
+    }
+
+    /**
+     * Makes sure that the key signs, before it is sealed. Otherwise it would be sealed here, and no file with its last
+     * signature could be made for another signer.
+     */
+    private CompletableFuture<ByteString> requireKey(KeyId key, ExportFormat format) {
+        Optional<ByteString> bytes = member.ledger()
+                .key(key)
+                .flatMap(state -> state.recent().at(state.mark()))
+                .map(Reservation::signBytes);
+        return format == ExportFormat.FILEPV && bytes.isPresent()
+                ? sign(key, bytes.get(), "nothing was sealed")
+                : CompletableFuture.completedFuture(ByteString.EMPTY);
+    }
+
+    private CompletableFuture<ExportReport> sealed(KeyId key, ExportFormat format, boolean already) {
+        if (format == ExportFormat.BUNDLE) {
+            return CompletableFuture.completedFuture(bundle(key, already));
+        }
+        SealedFile file = member.ledger()
+                .key(key)
+                .filter(KeyState::sealed)
+                .map(SealedFile::of)
+                .orElseThrow(() ->
+                        new CommandException(MessageCode.EXPORT_REFUSED, "the key was unsealed during the export"));
+        if (format == ExportFormat.TMKMS) {
+            return CompletableFuture.completedFuture(report(key, format, file, already, file.tmkms()));
+        }
+        if (file.signBytes().isEmpty()) {
+            return CompletableFuture.completedFuture(report(key, format, file, already, file.filePv(Optional.empty())));
+        }
+        ByteString bytes = file.signBytes().get();
+        return sign(key, bytes, "the key is sealed now; the same command gives the file later")
+                .thenApply(signature -> report(key, format, file, already, proven(key, file, signature)));
+    }
+
+    /** Reads the file back as the next signer would, before it leaves. */
+    private static byte[] proven(KeyId key, SealedFile file, ByteString signature) {
+        byte[] content = file.filePv(Optional.of(signature));
+        try {
+            ImportedState read =
+                    ImportedState.of(PrivValidatorStateFile.parse(content), key.chainId(), key.publicKey());
+            if (read.equals(
+                    new ImportedState.Reusable(file.at(), file.signBytes().orElseThrow()))) {
+                return content;
+            }
+            throw new IllegalStateException("the export would be read as " + read);
+        } catch (FileFormatException e) {
+            throw new IllegalStateException("the export could not be read", e);
+        }
+    }
+
+    private CompletableFuture<ByteString> sign(KeyId key, ByteString bytes, String then) {
+        return keys.sign(key, bytes).handle((signature, failure) -> {
+            if (failure != null) {
+                Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+                throw new CommandException(
+                        MessageCode.EXPORT_NO_SIGNATURE,
+                        "the key of chain " + key.chainId() + " did not sign (" + cause.getMessage() + "); " + then);
+            }
+            return signature;
+        });
+    }
+
+    private ExportReport report(KeyId key, ExportFormat format, SealedFile file, boolean already, byte[] content) {
+        List<String> notes = new ArrayList<>();
+        if (already) {
+            notes.add("the key was already sealed: if another signer has continued from an earlier export, this file is"
+                    + " outdated and must not be used");
+        }
+        if (member.ledger().key(key).flatMap(KeyState::doubt).isPresent()) {
+            notes.add("the chain has not confirmed this mark: if the key has signed above it elsewhere, the next signer"
+                    + " can sign twice");
+        }
+        String note = notes.isEmpty() ? null : String.join("; ", notes);
+        return new ExportReport(
+                key.chainId(),
+                key.publicKey().hex(),
+                format.toString(),
+                LedgerReport.Mark.of(file.at()),
+                true,
+                already,
+                note,
+                content);
+    }
+
+    private ExportReport bundle(KeyId key, boolean already) {
+        // Read the index before the ledger: then the ledger holds at least all entries up to it.
+        long index = member.status().appliedIndex();
+        Bundle bundle = Bundle.of(clusterId, member.self().toString(), clock.instant(), index, member.ledger());
+        Optional<KeyState> state = bundle.state().key(key);
+        byte[] content;
+        try {
+            content = bundles.signed(bundle);
+        } catch (GeneralSecurityException e) {
+            throw new CommandException(
+                    MessageCode.EXPORT_NOT_SIGNED, "this member's TLS key did not sign: " + e.getMessage(), e);
+        }
+        return new ExportReport(
+                key.chainId(),
+                key.publicKey().hex(),
+                ExportFormat.BUNDLE.toString(),
+                state.map(one -> LedgerReport.Mark.of(one.mark())).orElse(null),
+                state.filter(KeyState::sealed).isPresent(),
+                already,
+                "a bundle proves what was signed and can be used for a recovery; other signers cannot read it",
+                content);
+    }
+}

@@ -1,0 +1,91 @@
+package io.raftkms.signer.service.admin;
+
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Guess;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.service.api.FreeReport;
+import io.raftkms.signer.service.api.FreeRequest;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.vertx.ext.web.Router;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
+
+/**
+ * Returns the guesses of an earlier run of this member: {@link AdminRoute#FREE} of {@link FreeRequest} to {@link
+ * FreeReport}. Nobody else can know that nothing was signed from them. It is never passed on from another member, because
+ * different bytes may be signed afterwards. {@link GuessReturns} returns most guesses by itself; this command is for those
+ * whose record proves enough only with the operator's word that the disk was never restored.
+ */
+public final class GuessCommands implements RouteGroup {
+    private final ClusterMember member;
+    private final LedgerCommands ledger;
+    private final long run;
+    private final BiPredicate<KeyId, Guess> provesUnsigned;
+
+    /**
+     * @param run the present run of this member
+     * @param provesUnsigned whether this member's records prove that nothing was signed from a guess
+     */
+    public GuessCommands(
+            ClusterMember member, LedgerCommands ledger, long run, BiPredicate<KeyId, Guess> provesUnsigned) {
+        this.member = member;
+        this.ledger = ledger;
+        this.run = run;
+        this.provesUnsigned = provesUnsigned;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.FREE, this::free);
+    }
+
+    /** Fails with {@link CommandException}. */
+    public CompletableFuture<FreeReport> free(FreeRequest request) {
+        KeyId key = ledger.configuredOrEnrolled(request.chainId(), request.publicKey());
+        List<Guess> open = member.ledger().key(key).map(KeyState::guesses).orElse(List.of());
+        String self = member.self().toString();
+        for (Guess guess : open) {
+            String made = "the vote at " + guess.at() + " was guessed by member " + guess.member();
+            if (guess.run() == run) {
+                throw refused(
+                        made + ", which returns it by itself within seconds unless it has signed it; then restart the"
+                                + " validator node");
+            }
+            if (!guess.member().equals(self)) {
+                throw refused(made + ", and only that one can know whether it was signed: run this command there");
+            }
+            if (!provesUnsigned.test(key, guess)) {
+                throw refused(made + ", which signed it, or has lost the record that would prove the opposite");
+            }
+        }
+        if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
+            throw refused(
+                    "this member does not lead; run this, then repeat the command: raftkms cluster transfer -c FILE --to "
+                            + member.self().name());
+        }
+        Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
+        open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));
+        return CompletableFuture.allOf(returned.values().toArray(CompletableFuture[]::new))
+                .thenApply(done -> new FreeReport(
+                        key.chainId(),
+                        key.publicKey().hex(),
+                        open.stream()
+                                .filter(guess -> returned.get(guess).join().equals(new Answer.Returned(true)))
+                                .map(guess -> LedgerReport.Mark.of(guess.at()))
+                                .toList()));
+    }
+
+    private static CommandException refused(String why) {
+        return new CommandException(MessageCode.FREE_REFUSED, why);
+    }
+}

@@ -1,0 +1,192 @@
+package io.raftkms.signer.service.admin;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.RecoverReport;
+import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
+
+/**
+ * Takes over the keys of a lost cluster, on the leader: {@link AdminRoute#RECOVER} of {@link RecoverRequest} to
+ * {@link RecoverReport}. One entry enrols a key as paused. If the key was sealed, the next entry seals it, so that
+ * nothing is signed in between. Repeating the call does only what is still to be done; a key that was resumed or
+ * unsealed since stays as it is.
+ */
+public final class RecoveryCommands implements RouteGroup {
+    private static final Set<MessageCode> WAITING =
+            EnumSet.of(MessageCode.UPGRADE_REFUSED, MessageCode.ENROLMENT_REFUSED);
+
+    private final ClusterMember member;
+    private final LedgerCommands ledger;
+    private final String clusterId;
+    private final Supplier<List<KeyId>> configured;
+
+    private record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed) {}
+
+    public RecoveryCommands(
+            ClusterMember member, LedgerCommands ledger, String clusterId, Supplier<List<KeyId>> configured) {
+        this.member = member;
+        this.ledger = ledger;
+        this.clusterId = clusterId;
+        this.configured = configured;
+    }
+
+    @Override
+    public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.RECOVER, this::recover);
+    }
+
+    /** Fails with {@link CommandException}. */
+    public CompletableFuture<RecoverReport> recover(RecoverRequest request) {
+        if (!clusterId.equals(request.clusterId())) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_OTHER_CLUSTER,
+                    "the recovery is for cluster " + request.clusterId() + ", this is " + clusterId);
+        }
+        List<RequestedKey> wanted = wanted(request);
+        ledger.requireLeader();
+        wanted.forEach(this::requireSameEnrolment);
+        CompletableFuture<List<RecoverReport.Key>> done = CompletableFuture.completedFuture(new ArrayList<>());
+        for (RequestedKey one : wanted) {
+            done = done.thenCompose(keys -> enrol(one).thenApply(key -> {
+                keys.add(key);
+                return keys;
+            }));
+        }
+        return done.thenApply(RecoverReport::new);
+    }
+
+    /** Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. */
+    private static List<RequestedKey> wanted(RecoverRequest request) {
+        try {
+            return request.keys().stream()
+                    .map(RecoveryCommands::wanted)
+                    .sorted(Comparator.comparing(
+                            one -> KnownVersions.firstWith(one.key().publicKey().type()), Comparator.reverseOrder()))
+                    .toList();
+        } catch (IllegalArgumentException | NullPointerException e) {
+            throw new CommandException(MessageCode.USAGE, "the recovery file has an invalid key: " + e.getMessage(), e);
+        }
+    }
+
+    private static RequestedKey wanted(RecoverRequest.Key key) {
+        KeyType type = Arrays.stream(KeyType.values())
+                .filter(one -> one.wireName().equals(key.keyType()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no key type is " + key.keyType()));
+        ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(key.publicKey()));
+        HeightRoundStep floor = key.floorWithin() == null
+                ? HeightRoundStep.endOf(key.floorHeight())
+                : PositionText.read(key.floorWithin())
+                        .filter(at -> at.height() == key.floorHeight())
+                        .orElseThrow(() ->
+                                new IllegalArgumentException(key.floorWithin() + " is not in the floor's height"));
+        return new RequestedKey(
+                new KeyId(key.chainId(), new ConsensusPublicKey(type, bytes)),
+                new Enrolment.Floor(floor, Optional.empty()),
+                key.sealed());
+    }
+
+    /** Checked before anything changes; the ledger decides again when it applies the enrolment. */
+    private void requireSameEnrolment(RequestedKey one) {
+        Optional<KeyState> now = member.ledger().key(one.key());
+        if (now.isPresent() && !now.get().enrolment().equals(one.floor())) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_REFUSED,
+                    "the key of chain " + one.key().chainId() + " is enrolled as "
+                            + now.get().enrolment() + ", not as " + one.floor());
+        }
+    }
+
+    private CompletableFuture<RecoverReport.Key> enrol(RequestedKey one) {
+        boolean already = member.ledger().key(one.key()).isPresent();
+        if (!already && !one.sealed() && !configured.get().contains(one.key())) {
+            // A member that lacks an enrolled key does not stand for election: enrolling this one could cost the
+            // cluster its leader.
+            return CompletableFuture.completedFuture(leftOut(
+                    one,
+                    "this member has no such key: add the chain and key to every member's configuration, restart the"
+                            + " members, and run the command again"));
+        }
+        CompletableFuture<Answer> enrolled = already
+                ? CompletableFuture.completedFuture(new Answer.Done())
+                : submitLater(new Command.Enrol(one.key(), one.floor(), true));
+        return enrolled.thenCompose(answer -> seal(one))
+                .thenApply(answer -> report(one.key(), already))
+                .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));
+    }
+
+    private static RecoverReport.Key leftOut(RequestedKey one, String reason) {
+        return new RecoverReport.Key(one.key().chainId(), one.key().publicKey().hex(), null, null, false, reason);
+    }
+
+    /** Also a failure before the command is submitted comes in the result. */
+    private CompletableFuture<Answer> submitLater(Command command) {
+        return CompletableFuture.completedFuture(command).thenCompose(this::submit);
+    }
+
+    /** A key whose type the log cannot hold yet must not keep the others from signing. Other failures end the command. */
+    private static String whyItMustWait(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof CommandException refused
+                && WAITING.contains(refused.failures().get(0).code())) {
+            return refused.failures().get(0).detail()
+                    + ": run raftkms cluster finalize-upgrade, then this command again";
+        }
+        throw failure instanceof CompletionException known ? known : new CompletionException(failure);
+    }
+
+    /** Does not seal a key again that was unsealed since. */
+    private CompletableFuture<Answer> seal(RequestedKey one) {
+        boolean wasSealed =
+                member.ledger().key(one.key()).flatMap(KeyState::seal).isPresent();
+        return one.sealed() && !wasSealed
+                ? submit(new Command.Seal(one.key()))
+                : CompletableFuture.completedFuture(new Answer.Done());
+    }
+
+    private CompletableFuture<Answer> submit(Command command) {
+        return ledger.submit(command).thenApply(answer -> {
+            if (answer instanceof Answer.EnrolmentRefused refused) {
+                throw new CommandException(MessageCode.RECOVERY_REFUSED, refused.reason());
+            }
+            if (answer instanceof Answer.Refused refused) {
+                throw new CommandException(MessageCode.RECOVERY_REFUSED, refused.reason());
+            }
+            return answer;
+        });
+    }
+
+    private RecoverReport.Key report(KeyId key, boolean already) {
+        KeyReport now = KeyReport.of(member.ledger()
+                .key(key)
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.OUTCOME_UNKNOWN, "this member has not applied the enrolment yet")));
+        return new RecoverReport.Key(key.chainId(), key.publicKey().hex(), now.state(), now.mark(), already, null);
+    }
+}

@@ -1,0 +1,62 @@
+package io.raftkms.signer.service.api;
+
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.service.api.LedgerReport.Guessed;
+import io.raftkms.signer.service.api.LedgerReport.Lowered;
+import io.raftkms.signer.service.api.LedgerReport.Mark;
+import java.util.List;
+
+/**
+ * One enrolled key.
+ *
+ * @param address upper-case hex, as CometBFT shows it
+ * @param enrolment how the key was enrolled
+ * @param reservations how many reservations are kept with their bytes
+ * @param state enrolled, paused or sealed
+ * @param pausedFrom while the key is paused, the first height that it does not sign; null for every height
+ * @param lowering the last time that the mark was lowered; null if it never was
+ * @param unconfirmed true while the mark came from outside and the chain has not confirmed it; else null
+ * @param guesses votes above the mark that were reserved before they were asked for; null if there are none
+ */
+public record KeyReport(
+        String chainId,
+        String keyType,
+        String publicKey,
+        String address,
+        String enrolment,
+        Mark mark,
+        int reservations,
+        String state,
+        Long pausedFrom,
+        Lowered lowering,
+        Boolean unconfirmed,
+        List<Guessed> guesses) {
+    public static final String SEALED = "sealed";
+
+    public static KeyReport of(KeyState key) {
+        String state = key.sealed() ? SEALED : key.pause().isPresent() ? "paused" : "enrolled";
+        return new KeyReport(
+                key.key().chainId(),
+                key.key().publicKey().type().wireName(),
+                key.key().publicKey().hex(),
+                ConsensusAddress.of(key.key().publicKey()).hex(),
+                key.enrolment().toString(),
+                Mark.of(key.mark()),
+                key.reservations().size(),
+                state,
+                pausedFrom(key),
+                key.lowering().map(Lowered::of).orElse(null),
+                key.doubt().isPresent() ? true : null,
+                key.guesses().isEmpty()
+                        ? null
+                        : key.guesses().stream().map(Guessed::of).toList());
+    }
+
+    private static Long pausedFrom(KeyState key) {
+        return key.pause()
+                .filter(pause -> pause.fromHeight().isPresent())
+                .map(pause -> pause.fromHeight().getAsLong())
+                .orElse(null);
+    }
+}

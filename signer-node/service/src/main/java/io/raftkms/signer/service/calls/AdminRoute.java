@@ -1,0 +1,229 @@
+package io.raftkms.signer.service.calls;
+
+import io.raftkms.signer.service.api.AddMemberRequest;
+import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.api.AnswersReport;
+import io.raftkms.signer.service.api.CertificateReport;
+import io.raftkms.signer.service.api.ConfirmReport;
+import io.raftkms.signer.service.api.ConfirmRequest;
+import io.raftkms.signer.service.api.DrainReport;
+import io.raftkms.signer.service.api.EnrolRequest;
+import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.ExportReport;
+import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.api.FreeReport;
+import io.raftkms.signer.service.api.FreeRequest;
+import io.raftkms.signer.service.api.GroupReport;
+import io.raftkms.signer.service.api.ImportRequest;
+import io.raftkms.signer.service.api.LeaderReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.LiveReport;
+import io.raftkms.signer.service.api.LowerRequest;
+import io.raftkms.signer.service.api.LoweringRequest;
+import io.raftkms.signer.service.api.MarkReport;
+import io.raftkms.signer.service.api.PauseReport;
+import io.raftkms.signer.service.api.PauseRequest;
+import io.raftkms.signer.service.api.ProcessReport;
+import io.raftkms.signer.service.api.RaiseRequest;
+import io.raftkms.signer.service.api.RecoverReport;
+import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.api.RemoveMemberRequest;
+import io.raftkms.signer.service.api.ResumeRequest;
+import io.raftkms.signer.service.api.RevokeReport;
+import io.raftkms.signer.service.api.RevokeRequest;
+import io.raftkms.signer.service.api.SharesReport;
+import io.raftkms.signer.service.api.SharesRequest;
+import io.raftkms.signer.service.api.SiteRequest;
+import io.raftkms.signer.service.api.StepDownReport;
+import io.raftkms.signer.service.api.TransferReport;
+import io.raftkms.signer.service.api.TransferRequest;
+import io.raftkms.signer.service.api.UpgradeReport;
+import io.raftkms.signer.service.api.UpgradeRequest;
+import io.raftkms.signer.service.metrics.SignerMetrics.PhaseTotals;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The table of a member's JSON routes, for the client, the server and the rights. The constants are its rows:
+ *
+ * <ul>
+ *   <li>A {@code report} is a GET, which also takes HEAD. It changes nothing.
+ *   <li>A {@code command} is a POST, and is served only on the socket.
+ *   <li>A {@code keyCommand} is a command that needs a member with keys: a witness that leads refuses it.
+ * </ul>
+ *
+ * <p>To add a route, give it a constant and a place in {@link #ALL}, and serve it with {@code AdminRoutes.get} or {@code
+ * AdminRoutes.post}. The routes for probes, Prometheus and browsers have no client here; {@code AdminRoutes} lists them.
+ *
+ * @param request the type of the body; {@code Void} for a GET
+ * @param reply the type of the answer with status 200
+ * @param needsKey whether a witness that leads refuses the command
+ */
+public record AdminRoute<Q, R>(
+        Method method,
+        String path,
+        Class<Q> request,
+        Class<R> reply,
+        Served served,
+        ForwardedBy forwardedBy,
+        boolean needsKey) {
+    public static final AdminRoute<Void, ClusterReport> STATUS =
+            report("/api/status", ClusterReport.class, Served.SOCKET_AND_HTTP);
+
+    /** For the web UI. */
+    public static final AdminRoute<Void, LiveReport> LIVE =
+            report("/api/live", LiveReport.class, Served.SOCKET_AND_HTTP);
+
+    public static final AdminRoute<Void, LedgerReport> STATE = report("/v1/state", LedgerReport.class, Served.SOCKET);
+
+    public static final AdminRoute<Void, PhaseTotals> PHASES = report("/v1/phases", PhaseTotals.class, Served.SOCKET);
+
+    public static final AdminRoute<Void, AnswersReport> ANSWERS =
+            report("/v1/answers", AnswersReport.class, Served.SOCKET);
+
+    /** The member makes a handshake with every other member for this report. */
+    public static final AdminRoute<Void, CertificateReport> CERTIFICATES =
+            report("/v1/certificates", CertificateReport.class, Served.SOCKET);
+
+    public static final AdminRoute<Void, ProcessReport> PROCESS =
+            report("/v1/process", ProcessReport.class, Served.SOCKET);
+
+    /** Unlike the status, it waits for no other member. */
+    public static final AdminRoute<Void, LeaderReport> DRILL_LEADER =
+            report("/v1/drill/leader", LeaderReport.class, Served.SOCKET);
+
+    public static final AdminRoute<EnrolRequest, EnrolmentReport> INIT =
+            keyCommand("/v1/state/init", EnrolRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    /** An import for a sealed key is taken only over the leader's own socket. */
+    public static final AdminRoute<ImportRequest, EnrolmentReport> IMPORT =
+            keyCommand("/v1/state/import", ImportRequest.class, EnrolmentReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    public static final AdminRoute<ConfirmRequest, ConfirmReport> CONFIRM =
+            keyCommand("/v1/state/confirm", ConfirmRequest.class, ConfirmReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    public static final AdminRoute<RaiseRequest, MarkReport> RAISE =
+            command("/v1/state/raise", RaiseRequest.class, MarkReport.class, ForwardedBy.ANY_MEMBER);
+
+    public static final AdminRoute<LowerRequest, MarkReport> LOWER =
+            keyCommand("/v1/state/lower", LowerRequest.class, MarkReport.class, ForwardedBy.NOBODY);
+
+    /** Changes nothing. */
+    public static final AdminRoute<LowerRequest, MarkReport> CHECK_LOWER =
+            keyCommand("/v1/state/lower/check", LowerRequest.class, MarkReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<ExportRequest, ExportReport> EXPORT =
+            keyCommand("/v1/state/export", ExportRequest.class, ExportReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
+
+    /** Changes nothing. */
+    public static final AdminRoute<ExportRequest, ExportRequest> CHECK_EXPORT =
+            keyCommand("/v1/state/export/check", ExportRequest.class, ExportRequest.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<RecoverRequest, RecoverReport> RECOVER =
+            keyCommand("/v1/state/recover", RecoverRequest.class, RecoverReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<FreeRequest, FreeReport> FREE =
+            keyCommand("/v1/state/free", FreeRequest.class, FreeReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<PauseRequest, PauseReport> PAUSE =
+            command("/v1/pause", PauseRequest.class, PauseReport.class, ForwardedBy.ANY_MEMBER);
+
+    public static final AdminRoute<ResumeRequest, PauseReport> RESUME =
+            keyCommand("/v1/resume", ResumeRequest.class, PauseReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    public static final AdminRoute<TransferRequest, TransferReport> TRANSFER =
+            command("/v1/transfer", TransferRequest.class, TransferReport.class, ForwardedBy.ANY_MEMBER);
+
+    /** Ends leadership without naming a successor, for drills. */
+    public static final AdminRoute<AdminRequest, StepDownReport> STEP_DOWN =
+            command("/v1/step-down", AdminRequest.class, StepDownReport.class, ForwardedBy.ANY_MEMBER);
+
+    /** Keeps the asked member from leading during planned work. */
+    public static final AdminRoute<AdminRequest, DrainReport> DRAIN =
+            command("/v1/drain", AdminRequest.class, DrainReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<AdminRequest, DrainReport> UNDRAIN =
+            command("/v1/undrain", AdminRequest.class, DrainReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<AddMemberRequest, GroupReport> ADD_MEMBER =
+            command("/v1/group/add", AddMemberRequest.class, GroupReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
+
+    public static final AdminRoute<RemoveMemberRequest, GroupReport> REMOVE_MEMBER =
+            command("/v1/group/remove", RemoveMemberRequest.class, GroupReport.class, ForwardedBy.ANY_MEMBER);
+
+    public static final AdminRoute<UpgradeRequest, UpgradeReport> FINALIZE_UPGRADE =
+            command("/v1/group/finalize-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.ANY_MEMBER);
+
+    public static final AdminRoute<SharesRequest, SharesReport> REFRESH_SHARES =
+            command("/v1/shares/refresh", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<SharesRequest, SharesReport> REPAIR_SHARE =
+            command("/v1/shares/repair", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<LoweringRequest, SharesReport> ACCEPT_LOWERING =
+            command("/v1/shares/accept-lowering", LoweringRequest.class, SharesReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<RevokeRequest, RevokeReport> REVOKE_RELAY =
+            command("/v1/relays/revoke", RevokeRequest.class, RevokeReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<SiteRequest, MemberFacts.Drill> DRILL_SITE =
+            command("/v1/drill/site", SiteRequest.class, MemberFacts.Drill.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<AdminRequest, ReloadReport> RELOAD =
+            command("/v1/reload", AdminRequest.class, ReloadReport.class, ForwardedBy.NOBODY);
+
+    public static final List<AdminRoute<?, ?>> ALL = List.of(
+            STATUS,
+            LIVE,
+            STATE,
+            PHASES,
+            ANSWERS,
+            CERTIFICATES,
+            PROCESS,
+            DRILL_LEADER,
+            INIT,
+            IMPORT,
+            CONFIRM,
+            RAISE,
+            LOWER,
+            CHECK_LOWER,
+            EXPORT,
+            CHECK_EXPORT,
+            RECOVER,
+            FREE,
+            PAUSE,
+            RESUME,
+            TRANSFER,
+            STEP_DOWN,
+            DRAIN,
+            UNDRAIN,
+            ADD_MEMBER,
+            REMOVE_MEMBER,
+            FINALIZE_UPGRADE,
+            REFRESH_SHARES,
+            REPAIR_SHARE,
+            ACCEPT_LOWERING,
+            REVOKE_RELAY,
+            DRILL_SITE,
+            RELOAD);
+
+    /** The route with exactly this path. */
+    public static Optional<AdminRoute<?, ?>> at(String path) {
+        return ALL.stream().filter(route -> route.path.equals(path)).findFirst();
+    }
+
+    private static <R> AdminRoute<Void, R> report(String path, Class<R> reply, Served served) {
+        return new AdminRoute<>(Method.GET, path, Void.class, reply, served, ForwardedBy.NOBODY, false);
+    }
+
+    private static <Q, R> AdminRoute<Q, R> command(String path, Class<Q> request, Class<R> reply, ForwardedBy by) {
+        return new AdminRoute<>(Method.POST, path, request, reply, Served.SOCKET, by, false);
+    }
+
+    private static <Q, R> AdminRoute<Q, R> keyCommand(String path, Class<Q> request, Class<R> reply, ForwardedBy by) {
+        return new AdminRoute<>(Method.POST, path, request, reply, Served.SOCKET, by, true);
+    }
+}

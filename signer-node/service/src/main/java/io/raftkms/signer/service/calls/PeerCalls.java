@@ -1,0 +1,203 @@
+package io.raftkms.signer.service.calls;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.CommandCodec;
+import io.raftkms.consensus.ledger.UnknownEntryException;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.AnswersReport;
+import io.raftkms.signer.service.api.LiveReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.signing.peer.Codec;
+import io.raftkms.signer.signing.peer.Marker;
+import io.raftkms.signer.signing.peer.PeerCall;
+import io.raftkms.signer.signing.peer.PeerDispatcher;
+import io.raftkms.signer.signing.peer.Right;
+import io.raftkms.signer.signing.threshold.ThresholdKeys;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Everything that members and relays ask a member on its peer port.
+ *
+ * <p>The port has these gRPC methods, and checks the caller's certificate for each call:
+ *
+ * <table>
+ * <caption>Methods of the peer port</caption>
+ * <tr><th>method<th>who may call<th>answered by
+ * <tr><td>hello<td>any member's certificate of this cluster<td>{@code HelloRule}
+ * <tr><td>sign<td>a voter with keys<td>{@code LeaderSigning}
+ * <tr><td>status<td>a member: one that is in the log, or is expected and was not removed<td>see the next table
+ * <tr><td>a relay's sign<td>a relay's certificate<td>{@code RelayedRequests}, which refuses revoked names
+ * <tr><td>a relay's status<td>a relay's certificate<td>{@code RelayCalls}, which refuses revoked names
+ * </table>
+ *
+ * <p>The method status carries the calls below. {@link PeerDispatcher} tells them apart by their markers, and checks the
+ * right before the service runs. Requests and replies are JSON unless the table says otherwise.
+ *
+ * <table>
+ * <caption>Calls within status</caption>
+ * <tr><th>call<th>marker<th>request<th>reply<th>who may call<th>others get<th>answered by
+ * <tr><td>{@link #FACTS}<td>none<td>none<td>{@link MemberFacts}<td>any member<td><td>{@code ClusterView}
+ * <tr><td>{@link #ANSWERS}<td>{@code "answers"}<td>none<td>{@link AnswersReport.Member}<td>any member<td>
+ *     <td>{@code AnswersView}
+ * <tr><td>{@link #MINUTES}<td>{@code "minutes"}<td>none<td>{@link LiveReport.Member}<td>any member<td>
+ *     <td>{@code AnswersView}
+ * <tr><td>{@link #MEMBERS}<td>{@code "members"}<td>none<td>{@link NewestMembership}<td>any member<td>
+ *     <td>{@code Membership}
+ * <tr><td>{@link #REVOKED_RELAYS}<td>{@code "revoked-relays\n"}<td>a name in each line<td>the text {@code stored}, or
+ *     nothing<td>any member<td><td>{@code RevokedRelays}
+ * <tr><td>{@link #RETURN_GUESS}<td>{@code "return "}<td>a log entry<td>none<td>the member that made the guess<td>the same
+ *     empty reply<td>{@code GuessReturns}
+ * <tr><td>{@link #DRILL}<td>{@code "drill "}<td>{@link DrillStep}<td>{@link DrillReply}<td>a voter with keys<td>a refusal
+ *     <td>{@code SiteDrills}
+ * <tr><td>{@link #SHARES}<td>{@code "threshold\n"}<td>protobuf {@link Call}<td>the marker and protobuf {@link Reply}<td>a
+ *     voter with keys<td>a refusal<td>{@link ThresholdKeys}
+ * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
+ *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
+ *     <td>{@code ForwardedCommands}
+ * </table>
+ *
+ * <p>A member answers a marker that it does not know with its facts. So does an older release, and a member that is starting
+ * and does not serve the call yet. The module consensus asks for {@link #FACTS} too, with an empty request, but only to see
+ * whether the other member answers.
+ *
+ * <p>To add a call, give it a row, a constant and a place in {@link #ALL}, and pass its service to {@link
+ * PeerDispatcher#serve}. Never change the bytes of a released call, because members of two releases run side by side.
+ */
+public final class PeerCalls {
+    private static final Codec<Nothing> NO_BYTES = new Codec<>(nothing -> new byte[0], bytes -> Nothing.NOTHING);
+    private static final Codec<Boolean> STORED =
+            new Codec<>(stored -> ascii(stored ? "stored" : ""), bytes -> Arrays.equals(bytes, ascii("stored")));
+
+    public static final PeerCall<Nothing, MemberFacts> FACTS = question("facts", "", MemberFacts.class);
+
+    public static final PeerCall<Nothing, AnswersReport.Member> ANSWERS =
+            question("answers", "answers", AnswersReport.Member.class);
+
+    public static final PeerCall<Nothing, LiveReport.Member> MINUTES =
+            question("minutes", "minutes", LiveReport.Member.class);
+
+    public static final PeerCall<Nothing, NewestMembership> MEMBERS =
+            question("members", "members", NewestMembership.class);
+
+    /** The reply says whether the member has stored the names. */
+    public static final PeerCall<Set<String>, Boolean> REVOKED_RELAYS = new PeerCall<>(
+            "revoked relays",
+            Marker.beforeOptionalBody("revoked-relays\n"),
+            new Codec<>(
+                    names -> ascii(String.join("\n", names)),
+                    bytes -> RelayNames.parse(new String(bytes, StandardCharsets.US_ASCII))),
+            STORED,
+            Right.anyMember(),
+            false);
+
+    /** The reply is empty, since the caller sees the result in its own ledger. */
+    public static final PeerCall<Command.Return, Nothing> RETURN_GUESS = new PeerCall<>(
+            "return of a guess",
+            Marker.beforeBody("return "),
+            new Codec<>(CommandCodec::encode, PeerCalls::readReturn),
+            NO_BYTES,
+            (called, caller, unused) ->
+                    unused.guess().member().equals(caller.toString()) ? Optional.empty() : Optional.of(Nothing.NOTHING),
+            Nothing.NOTHING);
+
+    public static final PeerCall<DrillStep, DrillReply> DRILL = new PeerCall<>(
+            "drill",
+            Marker.beforeBody("drill "),
+            json(DrillStep.class),
+            json(DrillReply.class),
+            Right.voterWithKeys(caller -> new DrillReply(
+                    false, "only a voter with keys may begin a drill, and " + caller.name() + " is none")),
+            new DrillReply(false, "it cannot read the request"));
+
+    /** Declared in the signing core, which cannot depend on this table. */
+    public static final PeerCall<Call, Reply> SHARES = ThresholdKeys.CALL;
+
+    public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
+            "forwarded command",
+            Marker.beforeBody("command "),
+            new Codec<>(AdminJson::bytes, PeerCalls::readCommand),
+            json(AdminReply.class),
+            (called, caller, command) -> ForwardingRights.refusal(called, caller, command.path()),
+            AdminReply.NOT_TAKEN);
+
+    /** The calls in the order of the table. */
+    public static final List<PeerCall<?, ?>> ALL =
+            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, COMMAND);
+
+    private PeerCalls() {}
+
+    /** Asks another member for its facts. Fails if it does not answer within the limit, or with something else. */
+    public static CompletableFuture<MemberFacts> askFacts(ClusterMember member, MemberId other, Duration limit) {
+        return FACTS.ask(member, other, Nothing.NOTHING, limit);
+    }
+
+    /**
+     * The newest membership that a member knows.
+     *
+     * @param entry index of the configuration entry
+     * @param members ids of its members; null if the membership is not settled, or from a program without this question
+     */
+    public record NewestMembership(long entry, List<String> members) {}
+
+    /**
+     * What the member that got the command {@code drill site} asks of each member.
+     *
+     * @param drill differs for each drill
+     * @param members names of the members of the site
+     * @param begin false if the member is only to keep itself free
+     */
+    public record DrillStep(String drill, String site, List<String> members, long seconds, boolean begin) {}
+
+    /** @param refusal why the member does not agree; null from older programs, which answer with their facts */
+    public record DrillReply(boolean agreed, String refusal) {}
+
+    /**
+     * An operator's command on its way from the asked member to the leader.
+     *
+     * @param path of the route
+     * @param body as it came over the socket
+     */
+    public record ForwardedCommand(String path, byte[] body) {}
+
+    /** A call that has no body, changes nothing, and is open to any member. */
+    private static <R> PeerCall<Nothing, R> question(String name, String marker, Class<R> reply) {
+        return new PeerCall<>(name, Marker.alone(marker), NO_BYTES, json(reply), Right.anyMember(), null);
+    }
+
+    private static <T> Codec<T> json(Class<T> type) {
+        return new Codec<>(AdminJson::bytes, bytes -> AdminJson.read(bytes, type));
+    }
+
+    private static byte[] ascii(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static Command.Return readReturn(byte[] entry) {
+        try {
+            if (CommandCodec.decode(entry).command() instanceof Command.Return unused) {
+                return unused;
+            }
+        } catch (UnknownEntryException e) {
+            throw new IllegalArgumentException("it is not a log entry", e);
+        }
+        throw new IllegalArgumentException("it is not the return of a guess");
+    }
+
+    private static ForwardedCommand readCommand(byte[] json) {
+        ForwardedCommand command = AdminJson.read(json, ForwardedCommand.class);
+        if (command == null || command.path() == null || command.body() == null) {
+            throw new IllegalArgumentException("it lacks the path or the body");
+        }
+        return command;
+    }
+}

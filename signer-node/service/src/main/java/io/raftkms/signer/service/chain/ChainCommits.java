@@ -1,0 +1,404 @@
+package io.raftkms.signer.service.chain;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.config.ChainSettings.CommitSettings;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.service.chain.CommitWatch.CommitCounts;
+import io.raftkms.signer.service.chain.HaltWatch.Progress;
+import io.raftkms.signer.service.chain.HaltWatch.Tip;
+import io.raftkms.signer.service.chain.WatchedKey.CommitResult;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.ChainSignatures;
+import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.NodeStatus;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the commits of one chain and compares them with the signatures of every key that is enrolled there. Every
+ * member remembers what was signed, but only the leader reads commits. A commit whose comparison fails is read again.
+ *
+ * <p>If a commit has a signature of a key above its mark, the cluster could sign something else there: the key was
+ * enrolled too low, or another signer has it. Then the mark is raised, also when it is no alarm yet. Whoever begins to
+ * lead searches the older blocks for such signatures, so none is forgotten when a leader is lost before it has raised
+ * the mark. A search that fails is repeated with back-off, while new commits are compared.
+ */
+final class ChainCommits {
+    /** So that a check ends soon, and the status is up to date. */
+    static final int AT_ONCE = 10;
+    /** Older commits are skipped after an interruption. */
+    static final int MOST_BEHIND = 100;
+    /** A node that restarts fails a few times; nobody needs to know. */
+    static final int TOLD_FAILURES = 4;
+
+    /** One failed call does not make everything unknown that was seen a moment ago. */
+    private static final int BLIND_FAILURES = 2;
+
+    /** For a search through older blocks, doubled twice after failures; comparing new blocks waits for it. */
+    private static final Duration SEARCH = Duration.ofSeconds(5);
+    /** How long one of several addresses may fail before the status says so. */
+    private static final long SPARE_PATIENCE_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final long NOT_BEGUN = -1;
+    private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
+
+    private final String chainId;
+    private final CommitSettings settings;
+    private final LedgerCalls ledger;
+    private final CommitCounts counts;
+    private final ChainRpc node;
+    private final LongSupplier nanoTime;
+    private final Clock clock;
+    private final RetryPause retry;
+
+    private final Map<KeyId, WatchedKey> keys = new TreeMap<>();
+    private final Map<KeyId, CopiedKeyAlarm> alarms = new TreeMap<>();
+    private final Map<KeyId, OlderBlocks> searches = new TreeMap<>();
+    private HaltWatch halt;
+    private ChainValidators validators;
+    private long next = NOT_BEGUN;
+    /** Whether commits were left out after an interruption, and have not been searched since. */
+    private boolean skipped;
+
+    private String failure = "";
+    private long allAnsweredNanos;
+    private volatile List<String> warnings = List.of();
+    private volatile Optional<Seen> seen = Optional.empty();
+
+    /** The search through the blocks below the row, for one key. */
+    private static final class OlderBlocks {
+        /** The first height whose commit is compared for this key. */
+        private final long rowStart;
+
+        private final RetryPause retry;
+        private boolean searched;
+        private Optional<String> warning = Optional.empty();
+
+        OlderBlocks(long rowStart, LongSupplier nanoTime) {
+            this.rowStart = rowStart;
+            this.retry = new RetryPause(nanoTime);
+        }
+    }
+
+    /** The result of the last check, from which any thread can make an observation. */
+    private record Seen(Optional<Tip> tip, Progress progress, Optional<String> trouble, List<KeyObservation> keys) {}
+
+    ChainCommits(
+            String chainId,
+            CommitSettings settings,
+            LedgerCalls ledger,
+            CommitCounts counts,
+            LongSupplier nanoTime,
+            Clock clock) {
+        this.chainId = chainId;
+        this.settings = settings;
+        this.ledger = ledger;
+        this.counts = counts;
+        this.node = new ChainRpc(chainId, settings.addresses());
+        this.nanoTime = nanoTime;
+        this.clock = clock;
+        this.retry = new RetryPause(nanoTime);
+        this.halt = new HaltWatch(node, nanoTime, clock);
+        this.validators = new ChainValidators(node, nanoTime);
+
+        counts.show(chainId);
+    }
+
+    CommitSettings settings() {
+        return settings;
+    }
+
+    /** Lines for the status, each with its severity; none if nothing is wrong. Any thread may ask. */
+    List<String> warnings() {
+        return warnings;
+    }
+
+    /** Empty unless this member led at the last check. Any thread may ask. */
+    Optional<ChainObservation> observation() {
+        return seen.map(last -> {
+            boolean halted = last.progress() == Progress.HALTED;
+            boolean known = halted || last.progress() == Progress.RUNNING;
+            return new ChainObservation(
+                    chainId,
+                    last.tip().map(Tip::height).orElse(null),
+                    last.tip()
+                            .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
+                            .orElse(null),
+                    known ? halted : null,
+                    last.tip()
+                            .filter(tip -> halted)
+                            .map(tip -> tip.height() + 1)
+                            .orElse(null),
+                    last.trouble().orElse(null),
+                    last.keys());
+        });
+    }
+
+    /**
+     * Compares the commits that are new since the last check.
+     *
+     * @param leads whether this member is the leader
+     */
+    void check(boolean leads) throws InterruptedException {
+        remember(ledger.applied());
+        if (!leads) {
+            stopReading();
+        } else if (retry.isOver()) {
+            try {
+                read();
+                worked();
+            } catch (IOException e) {
+                failed(e);
+            }
+        }
+        warnings = describe();
+        seen = leads ? Optional.of(see()) : Optional.empty();
+    }
+
+    private void stopReading() {
+        next = NOT_BEGUN;
+        retry.reset();
+        searches.clear();
+        keys.values().forEach(WatchedKey::startRow);
+        halt = new HaltWatch(node, nanoTime, clock);
+        validators = new ChainValidators(node, nanoTime);
+    }
+
+    private void remember(LedgerState state) {
+        List<KeyState> enrolled = state.keys().stream()
+                .filter(key -> key.key().chainId().equals(chainId) && !key.sealed())
+                .toList();
+        List<KeyId> ids = enrolled.stream().map(KeyState::key).toList();
+        keys.keySet().retainAll(ids);
+        alarms.keySet().retainAll(ids);
+        searches.keySet().retainAll(ids);
+        for (KeyState key : enrolled) {
+            keys.computeIfAbsent(key.key(), id -> new WatchedKey(id, clock)).remember(key);
+        }
+    }
+
+    private void read() throws IOException, InterruptedException {
+        NodeStatus status = node.current();
+        halt.saw(status);
+        long newest = status.height();
+        if (next == NOT_BEGUN || node.failures().isEmpty()) {
+            allAnsweredNanos = nanoTime.getAsLong();
+        }
+        boolean restarted = newest < next - MOST_BEHIND;
+        if (next == NOT_BEGUN || restarted) {
+            keys.values().forEach(WatchedKey::startRow);
+            beginRow(Math.max(1, newest));
+        } else if (next < newest - MOST_BEHIND) {
+            next = newest - MOST_BEHIND;
+            skipped = true;
+        } else if (skipped && next >= newest - AT_ONCE) {
+            // Only after the comparison: a search raises the mark, and then the commits below it raise no alarm.
+            compareUpTo(newest);
+            beginRow(next);
+        }
+        for (WatchedKey key : List.copyOf(keys.values())) {
+            search(key, searches.computeIfAbsent(key.key(), id -> new OlderBlocks(next, nanoTime)));
+        }
+        compareUpTo(newest);
+
+        boolean quiet = halt.isDue();
+        if (newest > 0 && next >= newest && (quiet || validators.set().isEmpty())) {
+            validators.followNewest(newest, addresses());
+        }
+        if (quiet) {
+            long signed = keys.values().stream()
+                    .mapToLong(WatchedKey::signedHeight)
+                    .max()
+                    .orElse(0);
+            halt.judge(validators.set(), signed);
+        }
+    }
+
+    /** The blocks below a row are not compared, so they have to be searched. */
+    private void beginRow(long height) {
+        next = height;
+        skipped = false;
+        searches.clear();
+    }
+
+    private void compareUpTo(long newest) throws IOException, InterruptedException {
+        // The commit of the newest block may still grow.
+        long end = Math.min(newest, next + AT_ONCE);
+        while (next < end) {
+            Commit commit = node.commit(next);
+            if (!commit.isFinal()) {
+                return;
+            }
+            compare(next, commit);
+            next++;
+        }
+    }
+
+    private void search(WatchedKey key, OlderBlocks older) throws IOException, InterruptedException {
+        if (older.searched || !older.retry.isOver()) {
+            return;
+        }
+        Duration limit = SEARCH.multipliedBy(1L << Math.min(older.retry.failures(), 2));
+        ChainSignatures.Search search = key.signatures().search(node, key.mark(), limit, nanoTime);
+        Optional<HeightRoundStep> found = search.highest();
+        if (found.filter(key::provesMarkTooLow).isPresent()) {
+            // Another member may have signed it as a leader that this one does not know of yet.
+            remember(ledger.complete());
+            if (key.provesMarkTooLow(found.get())) {
+                raise(key, found.get().height());
+            }
+        }
+        Optional<String> trouble = search.trouble()
+                .or(() ->
+                        search.newest() < older.rowStart - 1 ? Optional.of(behind(search.newest())) : Optional.empty());
+        older.searched = trouble.isEmpty();
+        older.warning =
+                trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
+                        + key.address() + ", so its mark may be too low; the search is repeated: " + why);
+        if (!older.searched) {
+            older.retry.failed();
+            if (older.retry.failures() == 1) {
+                older.warning.ifPresent(LOG::warn);
+            }
+        } else if (older.retry.failures() > 0) {
+            LOG.info("chain {}: older blocks have now been searched for signatures of {}", chainId, key.address());
+        }
+    }
+
+    private void raise(WatchedKey key, long height) throws IOException, InterruptedException {
+        if (!keys.containsKey(key.key())) {
+            return;
+        }
+        ledger.raise(key.key(), height);
+        LOG.warn(
+                "chain {}: the commit of block {} has a signature of {} above the high-water mark {}: raised the mark to"
+                        + " the end of this height",
+                chainId,
+                height,
+                key.address(),
+                key.mark().asMark());
+    }
+
+    private void compare(long height, Commit commit) throws IOException, InterruptedException {
+        // Its votes were signed before it was read, so the ledger is read after it.
+        remember(ledger.applied());
+        Map<WatchedKey, CommitResult> results = new LinkedHashMap<>();
+        for (WatchedKey key : List.copyOf(keys.values())) {
+            results.put(key, certain(key, height, commit));
+        }
+        for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
+            if (one.getValue() == CommitResult.FOREIGN) {
+                alarm(one.getKey()).raise(height);
+            } else if (one.getKey().provesMarkTooLow(commit)) {
+                raise(one.getKey(), height);
+            }
+        }
+        validators.follow(commit, addresses());
+        results.forEach((key, result) -> {
+            if (key.attendance().add(commit, result, validators.set())) {
+                counts.add(chainId, result);
+            }
+        });
+    }
+
+    private List<String> addresses() {
+        return keys.values().stream().map(WatchedKey::address).toList();
+    }
+
+    /**
+     * Another member may have signed the vote as a leader that this one does not know of yet, or the key may have been
+     * sealed for another signer. So before an alarm, or before a mark is raised, the ledger has to be complete.
+     */
+    private CommitResult certain(WatchedKey key, long height, Commit commit) throws IOException, InterruptedException {
+        CommitResult first = key.compare(height, commit);
+        if (first != CommitResult.FOREIGN && !key.provesMarkTooLow(commit)) {
+            return first;
+        }
+        remember(ledger.complete());
+        return keys.containsKey(key.key()) ? key.compare(height, commit) : CommitResult.UNKNOWN;
+    }
+
+    private CopiedKeyAlarm alarm(WatchedKey key) {
+        return alarms.computeIfAbsent(
+                key.key(), id -> new CopiedKeyAlarm(key, settings.stopOnForeignSignature(), ledger));
+    }
+
+    private void worked() {
+        if (retry.failures() >= TOLD_FAILURES) {
+            LOG.info("chain {}: commits are compared again", chainId);
+        }
+        retry.reset();
+    }
+
+    private void failed(IOException e) {
+        retry.failed();
+        failure = e.getMessage();
+        if (retry.failures() >= BLIND_FAILURES) {
+            halt.interrupt();
+        }
+        if (retry.failures() == TOLD_FAILURES) {
+            LOG.warn("{}; trying again", notCompared(failure));
+        }
+    }
+
+    /** Why nothing is known about the chain at present. */
+    private Optional<String> trouble(int afterFailures) {
+        if (retry.failures() >= afterFailures) {
+            return Optional.of(failure);
+        }
+        return halt.tip().filter(tip -> halt.progress() == Progress.NODE_BEHIND).map(tip -> behind(tip.height()));
+    }
+
+    private String behind(long newest) {
+        return "node " + node + ": it is behind the chain, and shows no block after " + newest;
+    }
+
+    private String notCompared(String why) {
+        return "chain " + chainId + ": commits cannot be compared, " + why;
+    }
+
+    private Seen see() {
+        Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
+        Optional<ValidatorSet> set = validators.set().filter(known -> trouble.isEmpty());
+        return new Seen(
+                halt.tip(),
+                trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN,
+                trouble,
+                keys.values().stream()
+                        .map(key -> key.attendance().observation(set))
+                        .toList());
+    }
+
+    private List<String> describe() {
+        List<String> lines = new ArrayList<>();
+        alarms.values()
+                .forEach(alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo()));
+        keys.values().forEach(key -> key.attendance().warning().ifPresent(text -> lines.add("WARNING: " + text)));
+        searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
+        trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why)));
+        if (next != NOT_BEGUN
+                && retry.failures() == 0
+                && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
+            node.failures()
+                    .forEach(
+                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read, " + why));
+        }
+        return List.copyOf(lines);
+    }
+}

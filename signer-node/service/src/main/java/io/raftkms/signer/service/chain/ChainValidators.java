@@ -1,0 +1,71 @@
+package io.raftkms.signer.service.chain;
+
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Follows the validator set of one chain with few calls. On a busy chain some voting power changes in every block. So a
+ * changed set is read at once only if a commit lacks one of our keys or has a new one, and otherwise once a minute.
+ */
+final class ChainValidators {
+    private static final long FRESH_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private final ChainRpc rpc;
+    private final LongSupplier nanoTime;
+    private final RetryPause retry;
+    private Optional<ValidatorSet> set = Optional.empty();
+    private String hash = "";
+    private long readNanos;
+
+    ChainValidators(ChainRpc rpc, LongSupplier nanoTime) {
+        this.rpc = rpc;
+        this.nanoTime = nanoTime;
+        this.retry = new RetryPause(nanoTime);
+    }
+
+    /** The set at the last commit that was followed; empty if it could not be read. */
+    Optional<ValidatorSet> set() {
+        return set;
+    }
+
+    /** @param own addresses for which the set has to be exact */
+    void follow(Commit commit, Collection<String> own) throws InterruptedException {
+        set = set.filter(known -> stillHolds(known, commit, own))
+                .map(known -> new ValidatorSet(commit.height(), known.powers()));
+        if (set.isEmpty() && retry.isOver()) {
+            try {
+                set = Optional.of(rpc.validators(commit));
+                hash = commit.validatorsHash();
+                readNanos = nanoTime.getAsLong();
+                retry.reset();
+            } catch (IOException unknown) {
+                retry.failed();
+            }
+        }
+    }
+
+    /** Follows the newest block, whose commit is not compared until there is another block. */
+    void followNewest(long height, Collection<String> own) throws InterruptedException {
+        if (retry.isOver() && set.filter(known -> known.height() == height).isEmpty()) {
+            try {
+                follow(rpc.commit(height), own);
+            } catch (IOException unknown) {
+                retry.failed();
+            }
+        }
+    }
+
+    private boolean stillHolds(ValidatorSet known, Commit commit, Collection<String> own) {
+        boolean same = !hash.isEmpty() && hash.equals(commit.validatorsHash());
+        return same
+                || (nanoTime.getAsLong() - readNanos < FRESH_NANOS
+                        && commit.signers().containsAll(own)
+                        && own.stream().allMatch(known::contains));
+    }
+}

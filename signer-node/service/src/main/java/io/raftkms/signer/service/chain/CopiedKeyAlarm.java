@@ -1,0 +1,70 @@
+package io.raftkms.signer.service.chain;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.io.IOException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The alarm about one key that another signer uses: one line in the log when it begins, and the same sentence for the
+ * status for as long as this member runs. Each signature raises the mark, so that the cluster never signs at that
+ * height, not even after an operator has resumed the key.
+ */
+final class CopiedKeyAlarm {
+    /** After so many blocks without such a signature, the next one is told again. */
+    private static final long QUIET_BLOCKS = 100;
+
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedKeyAlarm.class);
+
+    private final WatchedKey key;
+    private final boolean stops;
+    private final LedgerCalls ledger;
+    private String sentence = "";
+    private long last;
+
+    CopiedKeyAlarm(WatchedKey key, boolean stops, LedgerCalls ledger) {
+        this.key = key;
+        this.stops = stops;
+        this.ledger = ledger;
+    }
+
+    /**
+     * Reports a signature that certainly was not made here.
+     *
+     * @param height the block whose commit contains it
+     * @throws IOException if it is not certain that the mark is raised, and that the key is paused if it should be;
+     *     then the caller has to report the signature again
+     */
+    void raise(long height) throws IOException, InterruptedException {
+        boolean begins = sentence.isEmpty() || height - last > QUIET_BLOCKS;
+        last = height;
+        sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
+                + " has a signature of " + key.address() + " that this cluster did not make";
+        if (begins) {
+            LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
+        }
+        try {
+            if (HeightRoundStep.endOf(height).compareTo(key.mark()) > 0) {
+                ledger.raise(key.key(), height);
+            }
+        } finally {
+            pause();
+        }
+    }
+
+    private void pause() throws IOException, InterruptedException {
+        if (stops && !key.isPaused()) {
+            ledger.pause(key.key());
+            LOG.warn(
+                    "chain {}: key {} is paused on all members, because stop_on_foreign_signature is true",
+                    key.key().chainId(),
+                    key.address());
+        }
+    }
+
+    /** The newest such signature, with its message code. */
+    String sentence() {
+        return sentence;
+    }
+}

@@ -1,0 +1,238 @@
+package io.raftkms.signer.service.chain;
+
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.DoubleSignRule;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.service.chain.MarkConfirmation.Progress;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a {@link MarkConfirmation} for each key that awaits one, while this member leads, and decides when the validator
+ * node's own requests may confirm a mark instead. No request ever waits for a read of the chain.
+ */
+public final class MarkConfirmations {
+    /** Short beside the block time of most chains, because each block without a confirmation is a missed one. */
+    private static final Duration BETWEEN_READS = Duration.ofMillis(200);
+    /** A chain may be halted for days. */
+    private static final Duration BETWEEN_IDLE_READS = Duration.ofSeconds(1);
+
+    private static final int READS_UNTIL_IDLE = 100;
+    private static final Duration CALL = Duration.ofSeconds(3);
+    /** The longest time without a signature for which a key counts as in use. */
+    private static final Duration MOST_IN_USE = Duration.ofMinutes(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmations.class);
+
+    private final ClusterMember member;
+    private final Supplier<List<ChainSettings>> configured;
+    private final Executor readers;
+    private final Clock clock;
+    private final LongSupplier nanoTime;
+    private final LedgerCalls ledger;
+    private final Map<KeyId, Reading> readings = new ConcurrentSkipListMap<>();
+    private final Map<KeyId, String> alarms = new ConcurrentSkipListMap<>();
+
+    /**
+     * @param given the addresses that an operator gave
+     * @param addresses these, and those of the configuration
+     * @param term the Raft term in which this member leads
+     */
+    private record Reading(
+            MarkConfirmation confirmation,
+            List<URI> given,
+            List<URI> addresses,
+            long term,
+            CompletableFuture<Void> ended) {}
+
+    /**
+     * @param configured chains of this member's configuration; a reload changes them
+     * @param readers gives each key a thread for as long as its chain is read, and interrupts it at the end
+     */
+    public MarkConfirmations(
+            ClusterMember member,
+            Supplier<List<ChainSettings>> configured,
+            Executor readers,
+            Clock clock,
+            LongSupplier nanoTime) {
+        this.member = member;
+        this.configured = configured;
+        this.readers = readers;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+        this.ledger = new LedgerCalls(member);
+    }
+
+    /** Begins to read the chains of the keys that await a confirmation; returns at once. */
+    public void check() {
+        for (KeyState state : member.ledger().keys()) {
+            if (state.pause().isEmpty()) {
+                alarms.remove(state.key());
+            }
+            if (state.awaitsConfirmation().isPresent()) {
+                reading(state.key(), List.of());
+            }
+        }
+    }
+
+    /**
+     * As {@link #check} for one key, also from addresses that an operator gave. They are used until the mark is confirmed,
+     * the key is paused, or this member stops leading.
+     *
+     * @return completes when the reading ends for one of these reasons; empty if nothing can be read
+     */
+    public Optional<CompletableFuture<Void>> confirm(KeyId key, List<URI> given) {
+        return reading(key, given).map(reading -> reading.ended().copy());
+    }
+
+    /** What the confirmation of a key waits for, or its alarm; empty if its chain is not being read. */
+    public Optional<String> progress(KeyId key) {
+        return Optional.ofNullable(readings.get(key))
+                .map(reading -> reading.confirmation().progress().sentence())
+                .or(() -> Optional.ofNullable(alarms.get(key)));
+    }
+
+    /** Lines for the status, each with its severity; none if nothing is wrong. */
+    public List<String> warnings() {
+        Stream<String> blocked = readings.entrySet().stream()
+                .flatMap(entry -> Stream.of(entry.getValue().confirmation().progress())
+                        .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
+                        .map(progress -> "WARNING: chain " + entry.getKey().chainId()
+                                + ": RPC cannot confirm the high-water mark: " + progress.sentence()));
+        Stream<String> copied =
+                alarms.values().stream().map(alarm -> "ALARM: " + alarm + ". " + MessageCode.COPIED_KEY.toDo());
+        return Stream.concat(copied, blocked).toList();
+    }
+
+    /**
+     * Whether a request of a validator node counts as evidence of where its chain is. Returns at once.
+     *
+     * <p>Only a prevote completes the evidence, so only prevotes are held back: until the chain was read, and for a jump
+     * while the key is in use. The ledger ends a jump at every signature, but a stray node on a fork may make three blocks
+     * between two votes of the real one.
+     */
+    public boolean counts(KeyState state, Reservation request) {
+        long height = request.at().height();
+        boolean jump = state.doubt().isEmpty();
+        if (jump && !(member.ledger().hasConfirmations() && DoubleSignRule.beyondJumpLimit(state, height))) {
+            return false;
+        }
+        Optional<Reading> reading = reading(state.key(), List.of());
+        if (request.at().step() != Step.PREVOTE) {
+            return true;
+        }
+        return !(jump && isInUse(state))
+                && reading.map(one -> one.confirmation().admitsNode(state, height))
+                        .orElse(true);
+    }
+
+    /** The kept reservations cover some ten blocks, so their times show what a short while is on this chain. */
+    private boolean isInUse(KeyState state) {
+        List<Instant> times = state.reservations().stream()
+                .flatMap(reserved -> CanonicalMessage.parse(reserved.signBytes()).stream())
+                .flatMap(
+                        message -> message instanceof CanonicalVote vote ? Stream.of(vote.timestamp()) : Stream.empty())
+                .toList();
+        if (times.isEmpty()) {
+            return false;
+        }
+        Instant last = times.get(times.size() - 1);
+        Duration unused = Duration.between(last, clock.instant());
+        return unused.compareTo(Duration.between(times.get(0), last)) < 0 && unused.compareTo(MOST_IN_USE) < 0;
+    }
+
+    /** The reading of a key's chain, begun now if it is due and there is an address. */
+    private synchronized Optional<Reading> reading(KeyId key, List<URI> more) {
+        Optional<Long> since = awaited(key);
+        if (since.isEmpty()) {
+            return Optional.empty();
+        }
+        long term = member.leadership().term();
+        Optional<Reading> running = Optional.ofNullable(readings.get(key)).filter(one -> one.term() == term);
+        List<URI> given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
+        List<URI> addresses =
+                Stream.concat(given.stream(), configuredAddresses(key)).toList();
+        if (running.filter(one -> one.addresses().equals(addresses)).isPresent()) {
+            return running;
+        }
+        if (addresses.isEmpty()) {
+            readings.remove(key);
+            return Optional.empty();
+        }
+        ChainRpc chain = new ChainRpc(key.chainId(), addresses, CALL);
+        MarkConfirmation confirmation = new MarkConfirmation(key, since.get(), chain, ledger, clock, nanoTime);
+        Reading reading = new Reading(confirmation, given, addresses, term, new CompletableFuture<>());
+        readings.put(key, reading);
+        try {
+            readers.execute(() -> read(key, reading));
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("chain {} is not read: the member is stopping", key.chainId());
+        }
+        return Optional.of(reading);
+    }
+
+    private Stream<URI> configuredAddresses(KeyId key) {
+        return configured.get().stream()
+                .filter(chain -> chain.id().equals(key.chainId()))
+                .flatMap(chain -> chain.commits().stream())
+                .flatMap(commits -> commits.addresses().stream());
+    }
+
+    /** What awaits a confirmation; empty also if this member may not confirm it now. */
+    private Optional<Long> awaited(KeyId key) {
+        if (!member.leadership().ready() || !member.ledger().hasConfirmations()) {
+            return Optional.empty();
+        }
+        return member.ledger()
+                .key(key)
+                .filter(state -> !state.sealed() && !state.paused())
+                .flatMap(KeyState::awaitsConfirmation);
+    }
+
+    private void read(KeyId key, Reading reading) {
+        try {
+            int idle = 0;
+            for (Optional<Long> since = awaited(key); since.isPresent(); since = awaited(key)) {
+                if (!reading.equals(readings.get(key)) || member.leadership().term() != reading.term()) {
+                    return;
+                }
+                idle = reading.confirmation().step(since.get()) ? 0 : Math.min(idle + 1, READS_UNTIL_IDLE);
+                Progress progress = reading.confirmation().progress();
+                if (progress.kind() == Progress.Kind.ALARM) {
+                    alarms.put(key, progress.sentence());
+                } else if (awaited(key).isPresent()) {
+                    TimeUnit.NANOSECONDS.sleep(
+                            (idle < READS_UNTIL_IDLE ? BETWEEN_READS : BETWEEN_IDLE_READS).toNanos());
+                }
+            }
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        } finally {
+            readings.remove(key, reading);
+            reading.ended().complete(null);
+        }
+    }
+}

@@ -1,0 +1,232 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.GroupStatus;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.OwnProgram;
+import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.audit.AuditLog;
+import io.raftkms.signer.service.metrics.GaugeReadings;
+import io.raftkms.signer.service.metrics.MetricFamily;
+import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.signing.link.LinkStatus;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+/**
+ * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
+ * labels always exists, and one with labels exists for each configured key, chain and state, so that an alert can
+ * distinguish 0 from a missing series.
+ */
+final class MemberGauges {
+    private static final double MILLIS = 1000.0;
+    private static final Duration SPACE_CHECK_INTERVAL = Duration.ofSeconds(10);
+
+    private final SignerMetrics metrics;
+
+    MemberGauges(SignerMetrics metrics) {
+        this.metrics = metrics;
+    }
+
+    /** Which program runs, since when, and what time it has. */
+    void ofProcess(String version, Clock clock) {
+        Instant started = ProcessHandle.current().info().startInstant().orElseGet(clock::instant);
+        String runtime = OwnProgram.isNative() ? "native" : "jvm";
+        metrics.gauge(MetricFamily.BUILD_INFO.series(version, runtime), () -> 1);
+        metrics.gauge(MetricFamily.PROCESS_START.series(), () -> started.toEpochMilli() / MILLIS);
+        metrics.gauge(MetricFamily.CLOCK.series(), () -> clock.millis() / MILLIS);
+    }
+
+    void ofMember(ClusterMember member) {
+        metrics.gauge(MetricFamily.LEADER.series(), () -> member.leadership().role() == RaftRole.LEADER ? 1 : 0);
+        metrics.gauge(MetricFamily.TERM.series(), () -> member.leadership().term());
+        metrics.gauge(
+                MetricFamily.LEADER_HEARD.series(),
+                () -> member.sinceLeaderHeard().toMillis() / MILLIS);
+        metrics.gauge(MetricFamily.COMMIT_INDEX.series(), () -> member.status().commitIndex());
+        metrics.gauge(MetricFamily.APPLIED_INDEX.series(), () -> member.status().appliedIndex());
+        metrics.gauge(
+                MetricFamily.ENROLLED_KEYS.series(),
+                () -> member.ledger().keys().size());
+    }
+
+    /**
+     * How the other members are; only the leader knows, so only the leader shows them.
+     *
+     * @param leaderless a member that has not answered for this long counts as failed
+     */
+    void ofFollowers(Supplier<GroupStatus> status, Duration leaderless) {
+        Supplier<Optional<GroupStatus>> ifLeading = () ->
+                Optional.of(status.get()).filter(group -> group.leadership().role() == RaftRole.LEADER);
+        metrics.gauges(
+                MetricFamily.MEMBER_LAG,
+                readings -> ifLeading
+                        .get()
+                        .ifPresent(group -> eachMember(
+                                readings,
+                                group,
+                                member -> member.matchIndex()
+                                        .map(match -> (double) Math.max(0, group.commitIndex() - match)))));
+        metrics.gauges(
+                MetricFamily.MEMBER_HEARD,
+                readings -> ifLeading
+                        .get()
+                        .ifPresent(group -> eachMember(
+                                readings, group, member -> member.lastHeard().map(ago -> ago.toMillis() / MILLIS))));
+        metrics.gauges(
+                MetricFamily.FAILURES_TOLERATED,
+                readings -> ifLeading.get().ifPresent(group -> {
+                    List<GroupStatus.Member> voters = group.members().stream()
+                            .filter(member -> member.role() != RaftRole.LISTENER)
+                            .toList();
+                    List<MemberId> live = voters.stream()
+                            .filter(member -> member.role() == RaftRole.LEADER
+                                    || member.lastHeard()
+                                            .filter(ago -> ago.compareTo(leaderless) < 0)
+                                            .isPresent())
+                            .map(GroupStatus.Member::id)
+                            .toList();
+                    long withKeys = live.stream().filter(id -> !id.isWitness()).count();
+                    int majority = voters.size() / 2 + 1;
+                    // A single member never tolerates a failure, and an alert about that would never end.
+                    if (voters.size() > 1) {
+                        readings.add(Math.max(0, Math.min(live.size() - majority, withKeys - 1)));
+                    }
+                }));
+    }
+
+    /** While a member is being replaced, the old and the new one have the same name: the larger value counts. */
+    private static void eachMember(
+            GaugeReadings readings, GroupStatus group, Function<GroupStatus.Member, Optional<Double>> value) {
+        Map<String, Double> byName = new TreeMap<>();
+        for (GroupStatus.Member member : group.members()) {
+            value.apply(member).ifPresent(number -> byName.merge(member.id().name(), number, Math::max));
+        }
+        byName.forEach((name, number) -> readings.add(number, name));
+    }
+
+    /**
+     * What this member has applied. For each configured key: whether it is enrolled, paused or sealed, and the height of
+     * its mark; they are 0 for keys that are not enrolled. For each chain with an enrolled key: the last reserved
+     * position.
+     *
+     * @param keys keys of this member's configuration; a reload changes them
+     */
+    void ofKeys(ClusterMember member, Supplier<List<KeyId>> keys) {
+        metrics.chains(() -> keys.get().stream().map(KeyId::chainId).toList());
+        Map<MetricFamily, ToLongFunction<KeyState>> ofKey = Map.of(
+                MetricFamily.KEY_ENROLLED, state -> 1,
+                MetricFamily.KEY_PAUSED, state -> state.pause().isPresent() ? 1 : 0,
+                MetricFamily.KEY_SEALED, state -> state.sealed() ? 1 : 0,
+                MetricFamily.KEY_HEIGHT, state -> state.mark().height());
+        ofKey.forEach((family, value) -> metrics.gauges(family, readings -> {
+            for (KeyId key : keys.get()) {
+                readings.add(
+                        member.ledger().key(key).map(value::applyAsLong).orElse(0L),
+                        key.chainId(),
+                        ConsensusAddress.of(key.publicKey()).hex());
+            }
+        }));
+        Map<MetricFamily, ToLongFunction<HeightRoundStep>> ofPosition = Map.of(
+                MetricFamily.LAST_SIGNED_HEIGHT, HeightRoundStep::height,
+                MetricFamily.LAST_SIGNED_ROUND, HeightRoundStep::round,
+                MetricFamily.LAST_SIGNED_STEP, at -> at.step().number());
+        ofPosition.forEach((family, part) -> metrics.gauges(
+                family,
+                readings ->
+                        lastSigned(member.ledger()).forEach((chain, at) -> readings.add(part.applyAsLong(at), chain))));
+    }
+
+    /**
+     * Reads the highest reservations, not the marks: a mark can also be a floor, which no signature has reached. If a
+     * chain has several keys, the highest position counts.
+     */
+    private static Map<String, HeightRoundStep> lastSigned(LedgerState ledger) {
+        Map<String, HeightRoundStep> last = new TreeMap<>();
+        for (KeyState state : ledger.keys()) {
+            HeightRoundStep at = state.reservations().stream()
+                    .map(Reservation::at)
+                    .filter(one -> state.guessAt(one).isEmpty())
+                    .max(Comparator.naturalOrder())
+                    .orElse(HeightRoundStep.ZERO);
+            last.merge(state.key().chainId(), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
+        }
+        return last;
+    }
+
+    /** The two answers of the status: whether the cluster is healthy, and whether each chain signs. */
+    void ofStatus(Supplier<ClusterReport> status) {
+        metrics.gauge(
+                MetricFamily.CLUSTER_HEALTHY.series(),
+                () -> status.get().health().healthy() ? 1 : 0);
+        metrics.gauges(
+                MetricFamily.CHAIN_STATE,
+                readings -> status.get()
+                        .chains()
+                        .forEach(chain -> readings.add(
+                                1, chain.chainId(), chain.chainState().word())));
+    }
+
+    void ofLinks(Supplier<List<LinkStatus>> links) {
+        metrics.links(links);
+    }
+
+    /**
+     * The space that the log and the snapshots take. It is read at regular intervals and not when the metrics are
+     * requested, because a slow disk must not hold up the thread that answers.
+     *
+     * @param source reads the sizes of the files
+     */
+    void ofRaftSpace(Supplier<RaftSpace> source, ScheduledExecutorService scheduler) {
+        AtomicReference<RaftSpace> space = new AtomicReference<>(RaftSpace.NONE);
+        PeriodicCheck.startNow(
+                scheduler, SPACE_CHECK_INTERVAL, "the check of the log's size", () -> space.set(source.get()));
+        metrics.gauge(MetricFamily.LOG_SIZE.series(), () -> space.get().logBytes());
+        metrics.gauge(MetricFamily.SNAPSHOT_SIZE.series(), () -> space.get().snapshotBytes());
+    }
+
+    /** @param space null if the space was never read */
+    void ofDisk(Supplier<MemberFacts.Disk> space) {
+        metrics.gauge(
+                MetricFamily.DISK_FREE.series(),
+                () -> Optional.ofNullable(space.get())
+                        .map(MemberFacts.Disk::freeBytes)
+                        .orElse(-1L));
+        metrics.gauge(
+                MetricFamily.DISK_AT_FLOOR.series(),
+                () -> Optional.ofNullable(space.get())
+                        .filter(disk -> disk.state().equals(MemberFacts.Disk.FLOOR))
+                        .map(full -> 1)
+                        .orElse(0));
+    }
+
+    void ofAudit(AuditLog audit) {
+        metrics.gauge(MetricFamily.AUDIT_SEQ.series(), () -> audit.head().seq());
+        metrics.gauge(MetricFamily.AUDIT_WAITING.series(), audit::waiting);
+        metrics.gauge(MetricFamily.AUDIT_LOST.series(), () -> audit.alarms().lost());
+        metrics.gauge(MetricFamily.AUDIT_FAILURES.series(), () -> audit.alarms().failures());
+        metrics.gauge(MetricFamily.CONFLICTS.series(), () -> audit.alarms().conflicts());
+    }
+}

@@ -1,0 +1,274 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.MemberCertificates;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.LogLevel;
+import io.raftkms.signer.config.LogSettings;
+import io.raftkms.signer.config.ReloadRules;
+import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.service.admin.SiteDrills;
+import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.OpenKeys;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.link.LinkSettings;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.ValidatorLinks;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies changed files while the member runs. First it reads and tests everything: the configuration, a signature with
+ * each key, connection keys, TLS files. If there is one fault, nothing changes. Then it makes the changes in an order
+ * in which every request finds a key: links that are removed or changed end after their outstanding answer, then keys
+ * and plan are replaced, then new links start. The double-sign rule and the ledger are not affected.
+ */
+final class MemberReload {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReload.class);
+    private static final long LINKS_END_SECONDS = 8;
+
+    private final Configuration started;
+    private final SecretFile secrets;
+    private final OpenKeys openKeys;
+    private final KeyStores stores;
+    private final MemberKeys keys;
+    private final ValidatorLinks links;
+    private final MemberCertificates certificates;
+    private final SiteDrills drills;
+    private final Consumer<LogSettings> logLevel;
+    private final ScheduledExecutorService scheduler;
+    private LogLevel level;
+
+    /**
+     * @param started the configuration with which the member started
+     * @param openKeys encrypted keys that need no passphrase again
+     * @param stores opens keys, and asks nobody for a passphrase
+     * @param logLevel applies a new log level
+     * @param scheduler wipes replaced keys later; not shut down here
+     */
+    MemberReload(
+            Configuration started,
+            SecretFile secrets,
+            OpenKeys openKeys,
+            KeyStores stores,
+            MemberKeys keys,
+            ValidatorLinks links,
+            MemberCertificates certificates,
+            SiteDrills drills,
+            Consumer<LogSettings> logLevel,
+            ScheduledExecutorService scheduler) {
+        this.started = started;
+        this.secrets = secrets;
+        this.openKeys = openKeys;
+        this.stores = stores;
+        this.level = started.log().level();
+        this.keys = keys;
+        this.links = links;
+        this.certificates = certificates;
+        this.drills = drills;
+        this.logLevel = logLevel;
+        this.scheduler = scheduler;
+    }
+
+    /** @throws CommandException with every reason why the new files cannot be used; nothing has changed then */
+    synchronized ReloadReport reload() {
+        try {
+            return apply(configuration());
+        } finally {
+            openKeys.keepOnly(keys.ids().stream().map(KeyId::publicKey).toList());
+        }
+    }
+
+    private Configuration configuration() {
+        ConfigurationReading reading = ConfigurationFile.read(started.file());
+        if (reading instanceof ConfigurationReading.Valid valid) {
+            return valid.configuration();
+        }
+        List<Problem> problems = ((ConfigurationReading.Invalid) reading).problems();
+        throw refused(Problem.failures(started.file(), problems));
+    }
+
+    private ReloadReport apply(Configuration next) {
+        List<Failure> faults = new ArrayList<>();
+        List<String> changed = new ArrayList<>();
+        Optional<MemberKeys.Loaded> loaded = loaded(next, faults, changed);
+        Optional<Runnable> tls = tls(faults);
+        if (!faults.isEmpty()) {
+            loaded.ifPresent(MemberKeys.Loaded::close);
+            throw refused(faults);
+        }
+        exchange(loaded.orElseThrow(), changed);
+        tls.ifPresent(exchange -> {
+            exchange.run();
+            changed.add("TLS: certificate " + certificates.own().serial() + " until "
+                    + certificates.own().until());
+        });
+        if (drills.useSite(next.cluster())) {
+            changed.add(drills.site() == null ? "no site" : "site " + drills.site());
+        }
+        if (next.log().level() != level) {
+            level = next.log().level();
+            logLevel.accept(next.log());
+            changed.add("log level " + level);
+        }
+        List<String> needsRestart = ReloadRules.needingRestart(started, next).stream()
+                .map(name -> MessageCode.NEEDS_RESTART + " " + name)
+                .toList();
+        LOG.info("reloaded: {}", changed.isEmpty() ? "nothing has changed" : String.join("; ", changed));
+        needsRestart.forEach(setting -> LOG.warn("{} has changed, but takes effect only after a restart", setting));
+        return new ReloadReport(List.copyOf(changed), needsRestart);
+    }
+
+    private Optional<MemberKeys.Loaded> loaded(Configuration next, List<Failure> faults, List<String> changed) {
+        try {
+            MemberKeys.Loaded loaded = MemberKeys.Loaded.of(next, started.isKeyless(), secrets, stores);
+            refuseNewlyFailing(loaded.selfTest(), faults, changed);
+            refuseNewlyReused(loaded.reused(), faults);
+            return Optional.of(loaded);
+        } catch (KeyFaultException e) {
+            faults.add(e.failure());
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Refuses a key that fails its self-test: it would cost this member its leadership. One that does not sign now
+     * either is kept, since a device that is away must not block every other change, such as a new certificate.
+     */
+    private void refuseNewlyFailing(Map<KeyId, String> failed, List<Failure> faults, List<String> changed) {
+        Set<KeyId> before =
+                failed.isEmpty() ? Set.of() : keys.current().selfTest().keySet();
+        failed.forEach((key, cause) -> {
+            if (before.contains(key)) {
+                changed.add("the key of chain " + key.chainId() + ", which still does not sign: " + cause);
+            } else {
+                faults.add(Failure.of(
+                        MessageCode.KEY_UNUSABLE, "the key of chain " + key.chainId() + " does not sign: " + cause));
+            }
+        });
+    }
+
+    /**
+     * Refuses a key that is newly used for two purposes. One that the member uses like this already only causes a
+     * warning, since refusing it would block every other change.
+     */
+    private void refuseNewlyReused(List<ReusedKey> next, List<Failure> faults) {
+        List<Optional<ConsensusPublicKey>> before =
+                keys.current().reused().stream().map(ReusedKey::publicKey).toList();
+        for (ReusedKey key : next) {
+            if (before.contains(key.publicKey())) {
+                key.warn();
+            } else {
+                faults.add(key.failure());
+            }
+        }
+    }
+
+    private Optional<Runnable> tls(List<Failure> faults) {
+        try {
+            secrets.requirePrivate(started.tls().key());
+            return certificates.prepareReload();
+        } catch (KeyFaultException e) {
+            faults.add(e.failure());
+            return Optional.empty();
+        } catch (MemberFaultException e) {
+            faults.add(Failure.of(e.fault(), e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private void exchange(MemberKeys.Loaded next, List<String> changed) {
+        MemberKeys.Loaded before = keys.current();
+        Set<LinkId> gone = before.plan().differing(next.plan());
+        List<LinkSettings> fresh = next.plan().only(next.plan().differing(before.plan()));
+        awaitEnd(gone);
+        keys.replace(next, scheduler);
+        links.begin(fresh);
+
+        Set<LinkId> ended = new LinkedHashSet<>(gone);
+        for (LinkSettings link : fresh) {
+            changed.add((ended.remove(link.id()) ? "changed link " : "new link ") + link.id());
+        }
+        ended.forEach(link -> changed.add("ended link " + link));
+        warnOfMissingKeys(gone, fresh, changed);
+        if (!before.byId().keySet().equals(next.byId().keySet())) {
+            changed.add("keys: " + next.ids().size() + " in all");
+        }
+        Map<String, ChainSettings> chains = before.chains().stream()
+                .collect(Collectors.toMap(ChainSettings::id, Function.identity(), (first, second) -> first));
+        next.chains().stream()
+                .filter(chain -> !chain.commits()
+                        .equals(Optional.ofNullable(chains.get(chain.id())).flatMap(ChainSettings::commits)))
+                .forEach(chain -> changed.add("rpc of chain " + chain.id()));
+        Map<String, Predicate<ChainSettings>> switches =
+                Map.of("raw_bytes", ChainSettings::rawBytes, "guess_votes", ChainSettings::guessVotes);
+        switches.forEach((name, on) -> next.chains().stream()
+                .filter(chain -> on.test(chain) != (chains.containsKey(chain.id()) && on.test(chains.get(chain.id()))))
+                .forEach(chain -> changed.add(name + " of chain " + chain.id())));
+    }
+
+    /** A mistyped chain id looks like a new chain. The links that ended show which one was meant. */
+    private void warnOfMissingKeys(Set<LinkId> gone, List<LinkSettings> fresh, List<String> changed) {
+        for (LinkSettings link : fresh) {
+            if (links.isEnrolled(link.chainId())) {
+                continue;
+            }
+            String before = gone.stream()
+                    .filter(old -> old.validator().equals(link.name()) && links.isEnrolled(old.chainId()))
+                    .findFirst()
+                    .map(old -> "; its node asked for chain " + old.chainId() + " until now, so if the id is mistyped,"
+                            + " correct it and reload again")
+                    .orElse("");
+            String warning = "chain " + link.chainId() + ", on which the key is not enrolled: nothing is signed for "
+                    + link.name() + before;
+            LOG.warn("{}", warning);
+            changed.add(warning);
+        }
+    }
+
+    /**
+     * Every link ends in time because of its own limits. This limit only guards against a defect that would block the
+     * reload for ever.
+     */
+    private void awaitEnd(Set<LinkId> gone) {
+        try {
+            links.end(gone).get(LINKS_END_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("a link did not end in time: {}", PlainCause.of(e));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static CommandException refused(List<Failure> faults) {
+        List<Failure> all = new ArrayList<>(faults);
+        all.add(Failure.of(
+                MessageCode.RELOAD_REFUSED, "nothing has changed; the member keeps its previous configuration"));
+        return new CommandException(all);
+    }
+}

@@ -1,0 +1,156 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayKey;
+import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.service.report.ToRelay;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Answers the question that each relay asks once a second: who leads, who the members are, and which keys there are.
+ * Keeps what the relays say about themselves for {@code cluster status}.
+ */
+final class RelayCalls {
+    /** A relay that has ended stays in the status for this long. */
+    private static final Duration REMEMBERED = Duration.ofMinutes(10);
+    /**
+     * For the reports of all copies of one relay; beyond it, the copy that was heard longest ago is forgotten. Members
+     * pass reports on with their own facts, and a relay must not be able to make those too long for a message.
+     * One report of 200 links fits, even if all of them have failed.
+     */
+    private static final int MOST_BYTES = 256 * 1024;
+
+    /** @param bytes length of the report as JSON */
+    private record Heard(RelayReport relay, int bytes, long atNanos) {}
+
+    private final ClusterMember member;
+    private final Duration leaderless;
+    private final Function<String, Optional<String>> barred;
+    private final Supplier<List<KeyId>> shownKeys;
+    private final BooleanSupplier mayLead;
+    private final Clock clock;
+    private final LongSupplier nanoTime;
+    /** The one that was heard longest ago comes first. */
+    private final Map<List<Object>, Heard> heard = new LinkedHashMap<>();
+
+    /**
+     * @param barred why the relay of a name may not ask for anything; empty if it may
+     * @param shownKeys the keys of this member that validator nodes may see
+     * @param mayLead whether nothing keeps this member from leading
+     */
+    RelayCalls(
+            ClusterMember member,
+            Duration leaderless,
+            Function<String, Optional<String>> barred,
+            Supplier<List<KeyId>> shownKeys,
+            BooleanSupplier mayLead,
+            Clock clock,
+            LongSupplier nanoTime) {
+        this.member = member;
+        this.leaderless = leaderless;
+        this.barred = barred;
+        this.shownKeys = shownKeys;
+        this.mayLead = mayLead;
+        this.clock = clock;
+        this.nanoTime = nanoTime;
+    }
+
+    ToRelay answer(RelayCaller caller, byte[] report) {
+        RelayIdentity relay = caller.identity();
+        String self = member.self().name();
+        Optional<String> refusal = barred.apply(relay.name());
+        if (refusal.isPresent()) {
+            return ToRelay.refusing(self, refusal.get());
+        }
+        try {
+            remember(caller, FromRelay.read(report, relay.chains()));
+        } catch (IllegalArgumentException unreadable) {
+            return ToRelay.refusing(self, "the relay's report cannot be read");
+        }
+        GroupConfiguration group = member.group();
+        Leadership leadership = member.leadership();
+        LedgerState ledger = member.ledger();
+        return new ToRelay(
+                self,
+                null,
+                leadership.role() == RaftRole.LEADER && leadership.ready(),
+                leadership.leader().isPresent() && member.sinceLeaderHeard().compareTo(leaderless) < 0,
+                mayLead.getAsBoolean(),
+                group.index(),
+                group.members().stream()
+                        .filter(one -> !one.listener() && !one.id().isWitness())
+                        .map(one -> HostPort.of(one.host(), one.peerPort()))
+                        .sorted()
+                        .toList(),
+                shownKeys.get().stream()
+                        .filter(key -> relay.chains().contains(key.chainId()))
+                        .map(key -> RelayKey.of(key, ledger.key(key)))
+                        .toList());
+    }
+
+    private synchronized void remember(RelayCaller caller, FromRelay said) {
+        RelayIdentity identity = caller.identity();
+        List<String> warnings = new ArrayList<>(said.warnings());
+        Duration left = Duration.between(clock.instant(), identity.until());
+        if (left.toDays() < CertificateWatch.FIRST_WARNING_DAYS) {
+            warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
+                    + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
+                    + "; raftkms cluster relay renew makes a new one");
+        }
+        RelayReport relay = new RelayReport(
+                identity.name(),
+                caller.address(),
+                said.version(),
+                0,
+                identity.until().toString(),
+                said.links(),
+                warnings,
+                said.instance(),
+                said.process(),
+                identity.chains(),
+                null);
+        heard.remove(relay.copy());
+        heard.put(relay.copy(), new Heard(relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
+        List<Heard> copies = heard.values().stream()
+                .filter(one -> one.relay().name().equals(relay.name()))
+                .toList();
+        int bytes = copies.stream().mapToInt(Heard::bytes).sum();
+        for (int oldest = 0; bytes > MOST_BYTES; oldest++) {
+            heard.remove(copies.get(oldest).relay().copy());
+            bytes -= copies.get(oldest).bytes();
+        }
+    }
+
+    /** The relays that were heard in the last minutes and are not revoked. */
+    synchronized List<RelayReport> relays() {
+        long now = nanoTime.getAsLong();
+        heard.values()
+                .removeIf(one -> now - one.atNanos() > REMEMBERED.toNanos()
+                        || barred.apply(one.relay().name()).isPresent());
+        return heard.values().stream()
+                .map(one -> one.relay().after(TimeUnit.NANOSECONDS.toMillis(now - one.atNanos())))
+                .toList();
+    }
+}

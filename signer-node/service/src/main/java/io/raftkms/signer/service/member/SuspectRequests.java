@@ -1,0 +1,88 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.link.LinkEvents;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.link.RequestOutcome;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers refused requests that show a mistake in the setup of validator nodes: for two signatures at one position,
+ * and for another chain. The status names each kind until it is corrected, or {@link #SHOWN} after its last request; the log names it once
+ * in that time.
+ */
+final class SuspectRequests implements LinkEvents {
+    static final Duration SHOWN = Duration.ofMinutes(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(SuspectRequests.class);
+    private static final String CONFLICT = "conflict";
+    private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
+    /** Only the status fills in the path, so the log does not get this. */
+    private static final String WHO_ASKED =
+            ": `raftkms audit conflicts -c FILE` names the node that asked; look for a second node with the key";
+
+    private record Seen(String sentence, long atNanos) {}
+
+    private final LongSupplier nanoTime;
+    /** By link, and one for conflicts: a node cannot make it grow. */
+    private final Map<String, Seen> last = new ConcurrentSkipListMap<>();
+
+    SuspectRequests(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** The double-sign rule refused a request while this member led. */
+    void refused(RefusalReason reason) {
+        if (reason == RefusalReason.CONFLICT) {
+            remember(CONFLICT, TWO_AT_ONE_POSITION, WHO_ASKED);
+        }
+    }
+
+    @Override
+    public void answered(
+            LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
+        if (link.isForAnotherChain(request)) {
+            remember(
+                    link.toString(),
+                    "refused " + link.validator() + ": "
+                            + why.map(Reason::sentence).orElse("another chain"),
+                    "; correct the chain id in raftkms.toml or the" + " node's address");
+        } else if (request instanceof PrivvalRequest.OfChain) {
+            last.remove(link.toString());
+        }
+    }
+
+    /** A reload ends a link whose chain id or address was corrected. */
+    @Override
+    public void stateChanged(LinkId link, LinkState from, LinkState to) {
+        if (to == LinkState.CLOSED) {
+            last.remove(link.toString());
+        }
+    }
+
+    /** One sentence for each kind of mistake that was seen lately. */
+    List<String> warnings() {
+        return last.values().stream().filter(this::isRecent).map(Seen::sentence).toList();
+    }
+
+    private void remember(String kind, String sentence, String advice) {
+        Seen before = last.put(kind, new Seen(sentence + advice, nanoTime.getAsLong()));
+        if (before == null || !isRecent(before)) {
+            LOG.warn("{}; raftkms cluster status says what to do", sentence);
+        }
+    }
+
+    private boolean isRecent(Seen seen) {
+        return nanoTime.getAsLong() - seen.atNanos() < SHOWN.toNanos();
+    }
+}

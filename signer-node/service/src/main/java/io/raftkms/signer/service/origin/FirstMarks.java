@@ -1,0 +1,206 @@
+package io.raftkms.signer.service.origin;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Where the first mark of a key must come from in a home, for a key that the ledger does not have yet. Every text that
+ * names a command for it asks here, and every enrolment is checked here.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><th>home<th>command<th>refused
+ * <tr><td>a file about it cannot be read<td>none<td>everything
+ * <tr><td>made by {@code cluster recover} for this key<td>{@code state recover}<td>import, init
+ * <tr><td>made by {@code cluster grow} for this key<td>{@code state import} of what was handed over<td>other files, init
+ * <tr><td>has sealed the key, and lost its data<td>{@code state import} of the next signer's file<td>its own export, init
+ * <tr><td>has signed with the key, and lost its data<td>{@code state init --height}<td>marks that it may have passed
+ * <tr><td>any other<td>{@code state import} or {@code state init}<td>nothing
+ * </table>
+ */
+public final class FirstMarks {
+    /** For members whose home is not known. */
+    public static final FirstMarks ANY = new FirstMarks(Optional.empty(), Optional.empty(), Optional.empty());
+
+    /** How a key gets its first mark if the home demands nothing else; the command's options follow. */
+    public static final String IMPORT =
+            "add the stopped signer's state file to this command, or use state init for a new key: raftkms state import";
+
+    /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
+    public static final String ABOVE =
+            "with the height of the chain's newest block as H, at least three blocks after the last signer was stopped";
+
+    /** Advice for a key that has signed before, when no file says up to which height. */
+    public static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + ABOVE;
+
+    private final Optional<HomeOrigin> origin;
+    private final Optional<SignedHeights> signed;
+    private final Optional<String> unreadable;
+
+    private FirstMarks(Optional<HomeOrigin> origin, Optional<SignedHeights> signed, Optional<String> unreadable) {
+        this.origin = origin;
+        this.signed = signed;
+        this.unreadable = unreadable;
+    }
+
+    /** Reads what the home says; never fails. */
+    public static FirstMarks of(Path home) {
+        String file = HomeOrigin.FILE;
+        try {
+            Optional<HomeOrigin> origin = HomeOrigin.in(home);
+            file = SignedHeights.FILE;
+            return new FirstMarks(origin, Optional.of(SignedHeights.in(home)), Optional.empty());
+        } catch (IOException e) {
+            return new FirstMarks(
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.of(home.resolve(file) + " cannot be read: " + e.getMessage()));
+        }
+    }
+
+    /** The command that enrols the key, with {@code FILE} for the configuration, and what to know about its files. */
+    public String command(KeyId key) {
+        String chain = " -c FILE --chain-id " + key.chainId();
+        if (unreadable.isPresent()) {
+            return "mend " + unreadable.get();
+        }
+        if (madeFor(key, HomeOrigin.RECOVER)) {
+            return "raftkms state recover -c FILE recovery.json, with the file that cluster recover wrote beside the"
+                    + " homes";
+        }
+        if (madeFor(key, HomeOrigin.GROW)) {
+            return "raftkms state import" + chain + " state/"
+                    + stateFile(
+                            key.chainId(), ConsensusAddress.of(key.publicKey()).hex()) + ".json"
+                    + ", with the directory state that cluster grow wrote beside the homes";
+        }
+        if (isHandedOver(key)) {
+            return "stop this member for good, because the key was handed to another signer or cluster. To take it back,"
+                    + " stop that one, and import its newest state file: raftkms state import" + chain;
+        }
+        return signedUpTo(key).isPresent() ? "raftkms state init" + chain + " --height H, " + ABOVE : IMPORT + chain;
+    }
+
+    /**
+     * Name, without {@code .json}, of the file with which {@code cluster grow} hands a key over.
+     *
+     * @param address of the key, upper-case hex
+     */
+    public static String stateFile(String chainId, String address) {
+        return chainId.replaceAll("[^A-Za-z0-9_.-]", "_") + "-" + address;
+    }
+
+    /**
+     * Checks an enrolment with values from the operator.
+     *
+     * @throws CommandException {@code ENROLMENT_ELSEWHERE}, naming the right command
+     */
+    public void requireInit(KeyId key, Enrolment enrolment) {
+        requireReadable();
+        if (madeFor(key, HomeOrigin.RECOVER) || madeFor(key, HomeOrigin.GROW)) {
+            throw handedOver(key);
+        }
+        if (isHandedOver(key)) {
+            throw sealedHere(key);
+        }
+        requireAbove(key, enrolment.mark());
+    }
+
+    /**
+     * Checks an enrolment from a state file.
+     *
+     * @param at the file's position
+     * @param handedOverTo the cluster for which {@code cluster grow} wrote the file, if it did
+     * @throws CommandException {@code ENROLMENT_ELSEWHERE}, naming the right command
+     */
+    public void requireFile(KeyId key, HeightRoundStep at, Optional<String> handedOverTo) {
+        requireReadable();
+        boolean fromGrowth = madeFor(key, HomeOrigin.GROW) && handedOverTo.equals(origin.map(HomeOrigin::clusterId));
+        if (madeFor(key, HomeOrigin.RECOVER) || (madeFor(key, HomeOrigin.GROW) && !fromGrowth)) {
+            throw handedOver(key);
+        }
+        if (isHandedOver(key) && !isAfterTheSeal(key, at)) {
+            throw sealedHere(key);
+        }
+        requireAbove(key, at);
+    }
+
+    /** False if any key of the chain has signed here or in the cluster before: a file of an older signer is outdated. */
+    public boolean acceptsStateFilesOf(String chainId) {
+        return unreadable.isEmpty()
+                && signed.filter(heights -> heights.hasSignedOn(chainId)).isEmpty()
+                && origin.stream()
+                        .flatMap(home -> home.keys().stream())
+                        .noneMatch(key -> key.chainId().equals(chainId));
+    }
+
+    private boolean madeFor(KeyId key, String by) {
+        return origin.filter(home -> home.madeBy().equals(by))
+                .map(HomeOrigin::keys)
+                .orElse(List.of())
+                .contains(new HomeOrigin.Key(key.chainId(), key.publicKey().hex()));
+    }
+
+    private boolean isHandedOver(KeyId key) {
+        return signed.filter(heights -> heights.isHandedOver(key)).isPresent();
+    }
+
+    /** The export for tmkms can name the first proposal of the next height, although nobody has signed there. */
+    private boolean isAfterTheSeal(KeyId key, HeightRoundStep at) {
+        long sealed = signedUpTo(key).orElseThrow();
+        return at.height() > sealed && !at.equals(new HeightRoundStep(sealed + 1, 0, Step.PROPOSAL));
+    }
+
+    private OptionalLong signedUpTo(KeyId key) {
+        return signed.map(heights -> heights.of(key)).orElse(OptionalLong.empty());
+    }
+
+    private void requireReadable() {
+        unreadable.ifPresent(why -> {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_ELSEWHERE,
+                    why + ", so it is not known where the key's mark must come from",
+                    "mend the file, or copy " + HomeOrigin.FILE + " from the home of another member");
+        });
+    }
+
+    private CommandException handedOver(KeyId key) {
+        return new CommandException(
+                MessageCode.ENROLMENT_ELSEWHERE,
+                "the key of chain " + key.chainId() + " has signed in another cluster, from which "
+                        + origin.orElseThrow().madeBy() + " made this one: any other mark can be too low",
+                "run " + command(key));
+    }
+
+    private CommandException sealedHere(KeyId key) {
+        return new CommandException(
+                MessageCode.ENROLMENT_ELSEWHERE,
+                "the key of chain " + key.chainId() + " was handed to another signer or cluster (" + SignedHeights.FILE
+                        + "), which may have signed at any height since",
+                command(key));
+    }
+
+    private void requireAbove(KeyId key, HeightRoundStep mark) {
+        OptionalLong height = signedUpTo(key);
+        // Above a mark within a height, that height can still be signed.
+        long closed = mark.equals(HeightRoundStep.endOf(mark.height())) ? mark.height() : mark.height() - 1;
+        if (height.isPresent() && closed < height.getAsLong()) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_ELSEWHERE,
+                    "this member may have signed on chain " + key.chainId() + " up to height " + height.getAsLong()
+                            + " before it lost its data (" + SignedHeights.FILE + "): from height " + (closed + 1)
+                            + " on, it would sign again",
+                    "run " + command(key));
+        }
+    }
+}

@@ -1,0 +1,449 @@
+package io.raftkms.signer.service.relay;
+
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayKey;
+import io.raftkms.signer.service.report.ToRelay;
+import io.raftkms.signer.signing.leader.RelayTarget;
+import io.raftkms.signer.signing.leader.RelayTargets;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
+ * who leads, which keys there are, and who the members are now.
+ *
+ * <table>
+ * <caption>The order in which members are asked for a signature</caption>
+ * <tr><td>a member that may lead and is much nearer than the leader. It passes requests on, and so leadership moves to
+ *     it</td></tr>
+ * <tr><td>the leader</td></tr>
+ * <tr><td>the other members that answer and have the key, the nearest first</td></tr>
+ * <tr><td>all others: they may be back by now</td></tr>
+ * </table>
+ */
+final class KnownMembers implements RelayTargets, AutoCloseable {
+    static final Duration PAUSE = Duration.ofSeconds(1);
+    /** While there is no leader or no answer, a change has to be noticed sooner. */
+    static final Duration SHORT_PAUSE = Duration.ofMillis(200);
+
+    private static final Duration ANSWER = Duration.ofSeconds(1);
+    /** As for the links of members: half the round trip, and at least this much less. */
+    private static final Duration NEARER_BY = Duration.ofMillis(5);
+    /** The shortest of so many round trips counts, since a busy process only ever makes them longer. */
+    private static final int ROUND_TRIPS = 8;
+    /** The first round trips include the TLS handshake. */
+    private static final int LEAST_ROUND_TRIPS = 3;
+
+    private static final String CHOOSE_KEY = "; set key in the [[validator]] of relay.toml to the address of one";
+    private static final String NEW_ID =
+            "; if the chain has a new id, set it in relay.toml, and issue a certificate for it with raftkms cluster relay renew";
+
+    private static final Logger LOG = LoggerFactory.getLogger(KnownMembers.class);
+
+    private final RelayConfiguration configuration;
+    private final SavedMembers saved;
+    private final Function<SocketAddressText, RelayChannel> dial;
+    private final ScheduledExecutorService timer;
+    private final LongSupplier nanoTime;
+    private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
+    private final Map<LinkId, ConsensusPublicKey> keys = new HashMap<>();
+
+    private Supplier<FromRelay> report;
+    private Runnable keysChanged;
+    private List<SocketAddressText> voters;
+    private boolean closed;
+
+    /**
+     * @param dial opens the connection to a peer port
+     * @param timer has one thread; not shut down here
+     * @param nanoTime a monotonic clock
+     */
+    KnownMembers(
+            RelayConfiguration configuration,
+            SavedMembers saved,
+            Function<SocketAddressText, RelayChannel> dial,
+            ScheduledExecutorService timer,
+            LongSupplier nanoTime) {
+        this.configuration = configuration;
+        this.saved = saved;
+        this.dial = dial;
+        this.timer = timer;
+        this.nanoTime = nanoTime;
+        this.voters = saved.read().orElse(configuration.members());
+    }
+
+    /**
+     * Begins to ask the members.
+     *
+     * @param own what the relay tells them
+     * @param onKeyChange is called when {@link #publicKey} has another answer; must return at once
+     */
+    synchronized void start(Supplier<FromRelay> own, Runnable onKeyChange) {
+        report = own;
+        keysChanged = onKeyChange;
+        connect();
+    }
+
+    /** Members in relay.toml are always asked, so that an operator can point a relay to a cluster that it has lost. */
+    private void connect() {
+        Set<SocketAddressText> wanted = new LinkedHashSet<>(voters);
+        wanted.addAll(configuration.members());
+        for (SocketAddressText address : List.copyOf(contacts.keySet())) {
+            if (!wanted.contains(address)) {
+                contacts.remove(address).channel.close();
+            }
+        }
+        for (SocketAddressText address : wanted) {
+            if (!contacts.containsKey(address)) {
+                Contact contact = new Contact(address, dial.apply(address));
+                contacts.put(address, contact);
+                askAfter(contact, Duration.ZERO);
+            }
+        }
+    }
+
+    private void askAfter(Contact contact, Duration pause) {
+        contact.next = timer.schedule(() -> ask(contact), pause.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    private void ask(Contact contact) {
+        byte[] own = AdminJson.bytes(report.get());
+        long askedNanos = nanoTime.getAsLong();
+        contact.channel
+                .status(own, ANSWER)
+                .thenApply(ToRelay::read)
+                .whenComplete((said, failure) -> answered(contact, said, failure, nanoTime.getAsLong() - askedNanos));
+    }
+
+    private synchronized void answered(Contact contact, ToRelay said, Throwable failure, long tookNanos) {
+        if (closed || contacts.get(contact.address) != contact) {
+            return;
+        }
+        Optional<String> trouble =
+                failure != null ? Optional.of(RelayChannel.whyFailed(failure)) : Optional.ofNullable(said.refusal());
+        if (trouble.isPresent() && !trouble.equals(contact.trouble) && voters.contains(contact.address)) {
+            LOG.warn("member at {}: {}", contact.address, trouble.get());
+        } else if (trouble.isEmpty() && contact.said.isEmpty()) {
+            LOG.info("member {} at {} answers", said.member(), contact.address);
+        }
+        contact.trouble = trouble;
+        contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
+        contact.overtaken = false;
+        if (trouble.isEmpty()) {
+            contact.measured(tookNanos);
+            learnKeys();
+            learnMembers();
+        }
+        askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
+    }
+
+    /** The members that answer, the leader first, then by their round trip. */
+    private Stream<Contact> answering() {
+        return contacts.values().stream()
+                .filter(Contact::answers)
+                .sorted(Comparator.comparing((Contact one) -> !one.leads()).thenComparing(Contact::roundTripNanos));
+    }
+
+    /** A link keeps its key while no member names another one, so that a node can start while the cluster is away. */
+    private void learnKeys() {
+        for (ValidatorSettings validator : configuration.validators()) {
+            List<RelayKey> fitting = fitting(validator);
+            if (fitting.size() == 1) {
+                ConsensusPublicKey key = fitting.get(0).id().publicKey();
+                if (!key.equals(keys.put(linkOf(validator), key))) {
+                    LOG.info(
+                            "[{}] the validator's address is {}",
+                            linkOf(validator),
+                            ConsensusAddress.of(key).hex());
+                    keysChanged.run();
+                }
+            }
+        }
+    }
+
+    /** The keys that a node may mean: the enrolled ones if there are any, else those of the first member that has some. */
+    private List<RelayKey> fitting(ValidatorSettings validator) {
+        List<List<RelayKey>> byMember = answering()
+                .map(contact -> contact.said.orElseThrow().keys().stream()
+                        .filter(key -> key.chainId().equals(validator.chainId()))
+                        .filter(key -> validator
+                                .key()
+                                .map(ConsensusAddress.of(key.id().publicKey()).hex()::equals)
+                                .orElse(true))
+                        .toList())
+                .filter(own -> !own.isEmpty())
+                .toList();
+        Map<String, RelayKey> enrolled = new LinkedHashMap<>();
+        byMember.stream()
+                .flatMap(List::stream)
+                .filter(RelayKey::enrolled)
+                .forEach(key -> enrolled.putIfAbsent(key.publicKey(), key));
+        return enrolled.isEmpty() ? byMember.stream().findFirst().orElse(List.of()) : List.copyOf(enrolled.values());
+    }
+
+    static LinkId linkOf(ValidatorSettings validator) {
+        return new LinkId(validator.chainId(), validator.address().toString());
+    }
+
+    /** Only a member that hears a leader is known to be up to date. */
+    private void learnMembers() {
+        List<SocketAddressText> newest = answering()
+                .map(contact -> contact.said.orElseThrow())
+                .filter(said -> said.hearsLeader()
+                        && said.membership() >= 0
+                        && !said.voters().isEmpty())
+                .max(Comparator.comparing(ToRelay::membership))
+                .map(said -> said.voters().stream()
+                        .map(address -> SocketAddressText.parse(address).orElseThrow())
+                        .toList())
+                .orElse(voters);
+        if (!Set.copyOf(newest).equals(Set.copyOf(voters))) {
+            LOG.info("the members are now {}", newest);
+            voters = newest;
+            saved.write(newest);
+            connect();
+        }
+    }
+
+    @Override
+    public synchronized List<RelayTarget> inOrder(KeyId key) {
+        List<Contact> able = answering()
+                .filter(contact -> !contact.overtaken && contact.has(key))
+                .toList();
+        Set<RelayTarget> order = new LinkedHashSet<>();
+        able.stream()
+                .filter(one -> able.get(0).leads() && one.isMuchNearerThan(able.get(0)))
+                .findFirst()
+                .ifPresent(order::add);
+        order.addAll(able);
+        answering().forEach(order::add);
+        order.addAll(contacts.values());
+        return List.copyOf(order);
+    }
+
+    @Override
+    public synchronized int majority() {
+        return voters.size() / 2 + 1;
+    }
+
+    @Override
+    public synchronized Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        return Optional.ofNullable(keys.get(new LinkId(chainId, validator)));
+    }
+
+    /** Asks all members now, and that member for no signature first until it has answered. */
+    @Override
+    public void overtaken(RelayTarget first) {
+        timer.execute(() -> {
+            synchronized (this) {
+                for (Contact contact : contacts.values()) {
+                    contact.overtaken |= contact == first;
+                    // A question that is under way cannot be cancelled, and schedules the next one itself.
+                    if (contact.next.cancel(false)) {
+                        askAfter(contact, Duration.ZERO);
+                    }
+                }
+            }
+        });
+    }
+
+    synchronized long answeringCount() {
+        return answering().count();
+    }
+
+    /** Why no vote of any chain would be signed now; empty if a member answers that has a leader. */
+    synchronized Optional<Reason> whyNoCluster() {
+        if (answering().findAny().isEmpty()) {
+            return Optional.of(ReasonCode.MEMBERS_UNREACHABLE.because(": " + String.join("; ", unreachable())));
+        }
+        return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
+                ? Optional.empty()
+                : Optional.of(ReasonCode.NO_LEADER.because("is heard by the members that answer"));
+    }
+
+    /** Why the members that answer would not sign for a node, as far as its key is the cause. */
+    synchronized Optional<Reason> whyKeyDoesNotSign(ValidatorSettings validator) {
+        return whyNoKey(validator)
+                .or(() -> fitting(validator).stream().findFirst().flatMap(RelayKey::reason));
+    }
+
+    /** What only the relay can know, one sentence each. */
+    synchronized List<String> warnings() {
+        return Stream.concat(
+                        unreachable().stream().map(one -> "no answer from the member at " + one),
+                        configuration.validators().stream()
+                                .flatMap(one -> whyNoKey(one).stream())
+                                .map(reason -> reason.sentence()
+                                        + (reason.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID)))
+                .distinct()
+                .toList();
+    }
+
+    private List<String> unreachable() {
+        return voters.stream()
+                .map(contacts::get)
+                .filter(contact -> contact != null && contact.trouble.isPresent())
+                .map(contact -> contact.address + " (" + contact.trouble.orElseThrow() + ")")
+                .toList();
+    }
+
+    /** Empty also while no member answers: nothing is known then. */
+    private Optional<Reason> whyNoKey(ValidatorSettings validator) {
+        int fitting = fitting(validator).size();
+        if (fitting == 1 || answering().findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        String key = validator.key().map(address -> "key " + address).orElse("a key");
+        return Optional.of(
+                fitting == 0
+                        ? ReasonCode.KEY_NOT_CONFIGURED.because(key, validator.chainId())
+                        : ReasonCode.SEVERAL_KEYS.because(validator.chainId(), fitting));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        contacts.values().forEach(contact -> contact.channel.close());
+    }
+
+    /** One member, and what it said last. Changes under the lock of the enclosing object. */
+    private static final class Contact implements RelayTarget {
+        private final SocketAddressText address;
+        private final RelayChannel channel;
+        private final Deque<Long> roundTrips = new ArrayDeque<>();
+        private volatile Optional<ToRelay> said = Optional.empty();
+        private Optional<String> trouble = Optional.empty();
+        private boolean overtaken;
+        private Future<?> next;
+
+        Contact(SocketAddressText address, RelayChannel channel) {
+            this.address = address;
+            this.channel = channel;
+        }
+
+        @Override
+        public boolean answers() {
+            return said.isPresent();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
+            return channel.sign(request, deadline);
+        }
+
+        boolean leads() {
+            return said.filter(ToRelay::leads).isPresent();
+        }
+
+        boolean has(KeyId key) {
+            String hex = key.publicKey().hex();
+            return said.orElseThrow().keys().stream()
+                    .anyMatch(one -> one.chainId().equals(key.chainId())
+                            && one.publicKey().equals(hex));
+        }
+
+        void measured(long nanos) {
+            roundTrips.addLast(nanos);
+            if (roundTrips.size() > ROUND_TRIPS) {
+                roundTrips.removeFirst();
+            }
+        }
+
+        long roundTripNanos() {
+            return Collections.min(roundTrips);
+        }
+
+        boolean isMuchNearerThan(Contact leader) {
+            return said.orElseThrow().mayLead()
+                    && leader.roundTrips.size() >= LEAST_ROUND_TRIPS
+                    && 2 * roundTripNanos() < leader.roundTripNanos()
+                    && leader.roundTripNanos() - roundTripNanos() >= NEARER_BY.toNanos();
+        }
+    }
+
+    /**
+     * The members that the relay has learnt of, in {@code members.json} of its home. The file can be lost, or the home
+     * read-only: the next start then begins with the members in relay.toml.
+     *
+     * @param writing writes the file, so that no request waits for the disk
+     */
+    record SavedMembers(Path file, Executor writing) {
+        /** The content of the file. */
+        record Content(List<String> members) {}
+
+        Optional<List<SocketAddressText>> read() {
+            try {
+                return Optional.of(parse(Files.readAllBytes(file)));
+            } catch (NoSuchFileException nothingSaved) {
+                return Optional.empty();
+            } catch (IOException | IllegalArgumentException e) {
+                LOG.warn("using the members in relay.toml, because {} cannot be used: {}", file, PlainCause.of(e));
+                return Optional.empty();
+            }
+        }
+
+        /** @throws IllegalArgumentException if the bytes are no list of members */
+        static List<SocketAddressText> parse(byte[] bytes) {
+            Content content = AdminJson.read(bytes, Content.class);
+            if (content == null
+                    || content.members() == null
+                    || content.members().isEmpty()) {
+                throw new IllegalArgumentException("it names no member");
+            }
+            return content.members().stream()
+                    .map(text -> SocketAddressText.parse(String.valueOf(text))
+                            .orElseThrow(() -> new IllegalArgumentException("a member is not host:port")))
+                    .toList();
+        }
+
+        void write(List<SocketAddressText> members) {
+            Content content = new Content(
+                    members.stream().map(SocketAddressText::toString).toList());
+            writing.execute(() -> {
+                try {
+                    DurableFiles.replace(file, AdminJson.bytes(content));
+                } catch (IOException e) {
+                    LOG.warn("cannot write {}; write the members into relay.toml instead: {}", file, PlainCause.of(e));
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.chain.ChainObservation;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Everything in a report that concerns one chain.
+ *
+ * @param keys the chain's keys in the ledger
+ * @param held the chain's keys in the configurations of the members that answer
+ * @param links the chain's links
+ * @param misdirected links of other chains on which a node has asked for this chain
+ * @param observed what the leader's RPC shows
+ */
+record ChainEvidence(
+        String id,
+        List<KeyReport> keys,
+        List<HeldKey> held,
+        List<HeldLink> links,
+        List<HeldLink> misdirected,
+        Optional<ChainObservation> observed) {
+    /** A key in the configuration of a member. */
+    record HeldKey(String member, MemberFacts.Key key) {}
+
+    /** One for each chain that the ledger, a member or a relay names, ordered by id. */
+    static List<ChainEvidence> all(ClusterReport report) {
+        Map<String, ChainObservation> observed = new TreeMap<>();
+        report.leading()
+                .ifPresent(
+                        leader -> leader.facts().chains().observed().forEach(one -> observed.put(one.chainId(), one)));
+        Map<String, ChainEvidence> chains = new TreeMap<>();
+        Function<String, ChainEvidence> of = chain -> chains.computeIfAbsent(
+                chain,
+                id -> new ChainEvidence(
+                        id,
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        Optional.ofNullable(observed.get(id))));
+        report.keys().forEach(key -> of.apply(key.chainId()).keys.add(key));
+        for (ClusterReport.Member member : report.answering()) {
+            member.facts().keys().forEach(key -> of.apply(key.chainId()).held.add(new HeldKey(member.name(), key)));
+        }
+        List<HeldLink> links = HeldLink.all(report);
+        links.forEach(link -> of.apply(link.link().chainId()).links.add(link));
+        // A node can name any chain, so its word adds no chain to the list.
+        links.forEach(link -> link.unsigned()
+                .map(UnsignedRequests::otherChain)
+                .map(chains::get)
+                .ifPresent(chain -> chain.misdirected.add(link)));
+        return List.copyOf(chains.values());
+    }
+
+    /** The enrolled keys that are not sealed. */
+    List<KeyReport> unsealed() {
+        return keys.stream()
+                .filter(key -> !key.state().equals(KeyReport.SEALED))
+                .toList();
+    }
+
+    /** The unsealed keys that a member has. */
+    List<KeyReport> inUse() {
+        return unsealed().stream().filter(this::isHeld).toList();
+    }
+
+    boolean isHeld(KeyReport key) {
+        return held.stream().anyMatch(one -> one.key().publicKey().equals(key.publicKey()));
+    }
+
+    /** The keys that a member has, and the ledger does not. */
+    List<HeldKey> notEnrolled() {
+        return held.stream()
+                .filter(one -> keys.stream()
+                        .noneMatch(key -> key.publicKey().equals(one.key().publicKey())))
+                .toList();
+    }
+
+    /** What a member has of a key; empty if its configuration lacks the key. */
+    Optional<MemberFacts.Key> heldBy(String member, String publicKey) {
+        return held.stream()
+                .filter(one -> one.member().equals(member))
+                .map(HeldKey::key)
+                .filter(key -> key.publicKey().equals(publicKey))
+                .findFirst();
+    }
+
+    /** Whether the last request of a connected node was signed recently. */
+    boolean signs() {
+        return links.stream().anyMatch(HeldLink::signs);
+    }
+
+    boolean nodeAsks() {
+        return links.stream().anyMatch(HeldLink::admitted);
+    }
+
+    Optional<Long> lastSignedMs() {
+        return links.stream().flatMap(link -> link.signedMs().stream()).min(Comparator.naturalOrder());
+    }
+
+    /** The link of the newest request, if neither that request nor any later one was signed. */
+    Optional<HeldLink> lastUnsigned() {
+        long signed = lastSignedMs().orElse(Long.MAX_VALUE);
+        return Stream.concat(links.stream(), misdirected.stream())
+                .filter(link -> link.unsignedMs().filter(age -> age <= signed).isPresent())
+                .min(Comparator.comparing(link -> link.unsignedMs().orElseThrow()));
+    }
+
+    /** What the commits show about the keys in use. */
+    List<KeyObservation> observedKeys() {
+        return inUse().stream()
+                .flatMap(key -> observed.flatMap(chain -> chain.key(key.address())).stream())
+                .toList();
+    }
+
+    /** The height that the chain cannot decide, if RPC shows a halt. */
+    Optional<Long> haltedAt() {
+        return observed.map(ChainObservation::waitsAt);
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.chain.ChainObservation;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * What a member knows about its chains beyond the ledger and the links. The JSON form is final: fields may be added, but
+ * never changed or removed.
+ *
+ * @param confirmations whether the version of the log lets RPC confirm a mark
+ * @param observed what RPC shows; empty except on the leader
+ * @param notEnrolled the member's keys that the ledger does not have
+ * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its
+ *     operator accepts that
+ */
+public record ChainFacts(
+        boolean confirmations,
+        List<ChainObservation> observed,
+        List<NotEnrolled> notEnrolled,
+        List<String> unacceptedLowerings) {
+    /** For members of older releases, which report none of this. */
+    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of());
+
+    /** @param next the command that this member's home allows for the enrolment */
+    public record NotEnrolled(String chainId, String next) {}
+
+    /** @param enrolling the command that enrols a key */
+    public static ChainFacts of(
+            LedgerState ledger,
+            List<KeyId> configured,
+            Function<KeyId, String> enrolling,
+            List<ChainObservation> observed,
+            List<String> unacceptedLowerings) {
+        List<NotEnrolled> notEnrolled = configured.stream()
+                .filter(key -> ledger.key(key).isEmpty())
+                .map(key -> new NotEnrolled(key.chainId(), enrolling.apply(key)))
+                .toList();
+        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings);
+    }
+}

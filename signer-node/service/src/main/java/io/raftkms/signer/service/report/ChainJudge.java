@@ -1,0 +1,218 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.signing.reason.HolderKind;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import io.raftkms.signer.signing.reason.Situation.Holder;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides whether one chain signs. It looks only at a report, so every member says the same, and a command can judge the
+ * report of an older member. A chain signs only if a signature was seen.
+ *
+ * <table>
+ * <caption>The first row that applies</caption>
+ * <tr><td>the key is sealed, or no member has the chain<td>{@link KeyTroubles#retired}
+ * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
+ * <tr><td>the key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
+ * <tr><td>RPC shows the validator outside the set<td>not in the validator set
+ * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
+ * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
+ * <tr><td>RPC shows no new block<td>chain halted
+ * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
+ * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
+ * <tr><td>a connected node's last request was signed in the last three minutes<td>signing
+ * <tr><td>the mark is unconfirmed<td>mark unconfirmed
+ * <tr><td>otherwise<td>{@link NodeTroubles#idle}
+ * </table>
+ */
+final class ChainJudge {
+    /** Single votes miss their block on every chain. This many in a row have a cause. */
+    static final int MISSED_IN_A_ROW = 3;
+
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final KeyTroubles keys;
+    private final RequestTroubles requests;
+    private final NodeTroubles nodes;
+
+    ChainJudge(ClusterReport report, ChainEvidence chain) {
+        this.report = report;
+        this.chain = chain;
+        this.keys = new KeyTroubles(report, chain);
+        this.requests = new RequestTroubles(report, chain);
+        this.nodes = new NodeTroubles(report, chain, requests);
+    }
+
+    /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */
+    static List<ChainStatus> all(ClusterReport report) {
+        List<ChainEvidence> chains = ChainEvidence.all(report);
+        return chains.stream()
+                .filter(chain -> !StatusWarnings.isMistyped(chain, chains))
+                .map(chain -> new ChainJudge(report, chain).status())
+                .sorted(Comparator.comparing(ChainStatus::chainState))
+                .toList();
+    }
+
+    ChainStatus status() {
+        Optional<ChainTrouble> trouble = trouble();
+        Optional<NotReady> why = trouble.map(ChainTrouble::why);
+        Optional<KeyObservation> commits = chain.observedKeys().stream()
+                .filter(key -> key.blocksSeen() > 0)
+                .max(Comparator.comparing(KeyObservation::missed));
+        return new ChainStatus(
+                chain.id(),
+                trouble.map(ChainTrouble::state).orElse(ChainState.SIGNING).word(),
+                trouble.map(ChainTrouble::canSign).orElse(true),
+                position(trouble.isEmpty()).orElse(null),
+                chain.lastSignedMs().orElse(null),
+                commits.map(key -> (long) key.missed()).orElse(null),
+                commits.map(key -> (long) key.blocksSeen()).orElse(null),
+                chain.links().stream()
+                        .map(HeldLink::nodeHost)
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                trouble.flatMap(ChainTrouble::reason).map(ReasonCode::word).orElse(null),
+                why.map(NotReady::headline).orElse(null),
+                why.map(NotReady::cause).orElse(null),
+                why.map(NotReady::next).orElse(null),
+                chain.links().stream()
+                        .filter(HeldLink::current)
+                        .map(HeldLink::row)
+                        .toList());
+    }
+
+    private Optional<ChainTrouble> trouble() {
+        return keys.retired().or(() -> report.isLed() ? withLeader() : withoutLeader());
+    }
+
+    /** This member's ledger is old. If it is only cut off, the links of the others still show what happens. */
+    private Optional<ChainTrouble> withoutLeader() {
+        ChainTrouble noLeader = ChainTrouble.blocking(
+                ChainState.NO_LEADER,
+                report.health().fault().orElseGet(() -> new NotReady("no leader", "ask again in a moment")));
+        if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
+            return Optional.of(noLeader);
+        }
+        return requests.find().or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
+    }
+
+    private Optional<ChainTrouble> withLeader() {
+        Optional<ChainTrouble> request = requests.find();
+        return keys.find()
+                .or(() -> outsideTheSet(request))
+                .or(() -> request)
+                .or(nodes::absent)
+                .or(this::halted)
+                .or(this::missing)
+                .or(this::notAsked)
+                .or(() -> chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(nodes.idle())));
+    }
+
+    /** Whatever got the validator jailed must be fixed before it is unjailed, so that comes first in the advice. */
+    private Optional<ChainTrouble> outsideTheSet(Optional<ChainTrouble> request) {
+        Optional<ChainTrouble> first = request.or(nodes::absent);
+        String unjail =
+                "if the validator is jailed, send its unjail transaction; if it is inactive, it needs more stake";
+        return chain.observedKeys().stream()
+                .filter(key -> Boolean.FALSE.equals(key.inValidatorSet()))
+                .findFirst()
+                .map(key -> {
+                    String headline =
+                            "the validator of " + chain.id() + " is not in the validator set (jailed or inactive)";
+                    NotReady why = first.map(ChainTrouble::why)
+                            .map(also -> new NotReady(
+                                    headline,
+                                    headline + ", and " + also.cause(),
+                                    unjail + "; but first, " + also.next()))
+                            .orElseGet(() -> new NotReady(headline, unjail));
+                    return new ChainTrouble(
+                            ChainState.NOT_IN_VALIDATOR_SET,
+                            first.map(ChainTrouble::canSign).orElse(true),
+                            first.flatMap(ChainTrouble::reason),
+                            why);
+                });
+    }
+
+    private Optional<ChainTrouble> halted() {
+        return chain.haltedAt().map(height -> {
+            String headline = "chain " + chain.id() + " is halted at height " + height;
+            Optional<NotReady> unsigned =
+                    chain.signs() ? Optional.empty() : chain.lastUnsigned().map(nodes::notRepeated);
+            return ChainTrouble.outside(
+                    ChainState.HALTED,
+                    unsigned.map(last -> new NotReady(headline, headline + ", and " + last.cause(), "restart the node"))
+                            .orElseGet(() -> new NotReady(
+                                    headline,
+                                    "nothing to do for the signer: keep the node running, and upgrade it if the chain"
+                                            + " has halted for an upgrade")));
+        });
+    }
+
+    private Optional<ChainTrouble> missing() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.signedButMissingInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                "votes of " + chain.id() + " are signed, but missing from the commits",
+                                "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
+                                        + " were signed, but are missing from the commits",
+                                "check the node's peers, clock and load, because its votes reach the others too late or"
+                                        + " not at all; this measures the signer's part: raftkms doctor -c "
+                                        + ConfigurationPaths.ofSelf(report))));
+    }
+
+    /** A recent signature proves little while the chain makes blocks without the validator. */
+    private Optional<ChainTrouble> notAsked() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.missedInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.WAITING_FOR_NODE,
+                        new NotReady(
+                                "the node of " + chain.id() + " does not keep up with the chain",
+                                "the last " + key.missedInARow() + " commits of " + chain.id()
+                                        + " lack the validator's vote,"
+                                        + " and not all of these votes were signed here",
+                                "if the node has just returned, wait for three blocks; otherwise compare the height in its"
+                                        + " /status with the chain's")));
+    }
+
+    private Optional<ChainTrouble> unconfirmed() {
+        Holder self = new Holder(HolderKind.THIS_MEMBER, report.self());
+        return chain.inUse().stream()
+                .filter(key -> key.unconfirmed() != null && chain.lastUnsigned().isEmpty())
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MARK_UNCONFIRMED,
+                        new NotReady(
+                                "the mark of chain " + chain.id() + " is unconfirmed, and its node has not asked for a"
+                                        + " vote recently",
+                                ReasonCode.UNCONFIRMED.advice(requests.situation(self)))));
+    }
+
+    /** A member that is cut off has an old ledger, and the links of the others know better. */
+    private Optional<String> position(boolean signing) {
+        Optional<LedgerReport.Mark> mark = (chain.inUse().isEmpty() ? chain.keys() : chain.inUse())
+                .stream().map(KeyReport::mark).max(Comparator.comparing(LedgerReport.Mark::height));
+        boolean wholeHeight = mark.map(at -> at.round() == Integer.MAX_VALUE).orElse(true);
+        long height = mark.map(LedgerReport.Mark::height).orElse(0L);
+        return chain.links().stream()
+                .filter(link -> signing && link.signs())
+                .flatMap(link -> PositionText.read(link.link().lastAsked()).stream())
+                .filter(asked -> wholeHeight || asked.height() > height + 1)
+                .max(Comparator.naturalOrder())
+                .map(HeightRoundStep::toString)
+                .or(() ->
+                        mark.map(at -> wholeHeight ? "height " + height : height + "/" + at.round() + "/" + at.step()));
+    }
+}

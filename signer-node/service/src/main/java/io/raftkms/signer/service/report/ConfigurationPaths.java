@@ -1,0 +1,48 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.signer.service.StartLine;
+import java.util.Optional;
+
+/**
+ * Puts real paths into printed commands. Code that does not know the configuration file writes {@code -c FILE}, and the
+ * status replaces that with the file of the member on which the command must run.
+ */
+public final class ConfigurationPaths {
+    private static final String UNKNOWN = "FILE";
+
+    private ConfigurationPaths() {}
+
+    /** @param file null if it is not known; the text stays as it is then */
+    public static String fill(String text, String file) {
+        return text == null || file == null ? text : text.replace("-c " + UNKNOWN, "-c " + StartLine.shellWord(file));
+    }
+
+    /** The file of the member that was asked, as one word for a shell. */
+    static String ofSelf(ClusterReport report) {
+        return of(report, report.self());
+    }
+
+    /**
+     * The file of a member, as one word for a shell. A member that does not answer is taken to have its home where
+     * {@code cluster init} puts it: at the same path on its own host, or beside this member's home on a shared host.
+     */
+    static String of(ClusterReport report, String member) {
+        return reported(report, member)
+                .or(() -> reported(report, report.self()).map(own -> {
+                    int slash = own.lastIndexOf('/');
+                    String home = own.substring(0, Math.max(0, slash));
+                    return home.endsWith("/" + report.self())
+                            ? home.substring(0, home.length() - report.self().length()) + member + own.substring(slash)
+                            : own;
+                }))
+                .map(StartLine::shellWord)
+                .orElse(UNKNOWN);
+    }
+
+    private static Optional<String> reported(ClusterReport report, String member) {
+        return report.answering().stream()
+                .filter(one -> one.name().equals(member))
+                .findFirst()
+                .map(one -> one.facts().configuration());
+    }
+}

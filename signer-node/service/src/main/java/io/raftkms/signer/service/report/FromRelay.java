@@ -1,0 +1,78 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.signer.service.api.AdminJson;
+import java.util.List;
+import java.util.Objects;
+
+/**
+ * What a relay says about itself.
+ *
+ * @param version of its program
+ * @param warnings what needs attention, one sentence each
+ * @param instance its host name and HTTP port, which tell its copies apart; null from older releases
+ * @param process a random number that it chose at its start; null from older releases
+ */
+public record FromRelay(
+        String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
+    /** As an older release reports. */
+    public FromRelay(String version, List<LinkFacts> links, List<String> warnings) {
+        this(version, links, warnings, null, null);
+    }
+
+    /**
+     * Reads a report. A relay is not trusted, so this keeps only links of its own chains, and only short texts
+     * without control characters.
+     *
+     * @throws IllegalArgumentException if the bytes are no report
+     */
+    public static FromRelay read(byte[] bytes, List<String> chains) {
+        FromRelay said = AdminJson.read(bytes, FromRelay.class);
+        if (said == null || said.links == null || said.warnings == null) {
+            throw new IllegalArgumentException("the report of a relay lacks its links or warnings");
+        }
+        return new FromRelay(
+                plain(said.version),
+                said.links.stream()
+                        .filter(link -> link != null && link.chainId() != null && chains.contains(link.chainId()))
+                        .limit(RelayReports.MOST_ENTRIES)
+                        .map(FromRelay::plain)
+                        .toList(),
+                said.warnings.stream()
+                        .filter(Objects::nonNull)
+                        .limit(RelayReports.MOST_ENTRIES)
+                        .map(FromRelay::plain)
+                        .toList(),
+                said.instance != null
+                                && RelayReports.INSTANCE.matcher(said.instance).matches()
+                        ? said.instance
+                        : null,
+                said.process);
+    }
+
+    private static LinkFacts plain(LinkFacts link) {
+        MemberFacts.Answers said = link.answers();
+        if (link.validator() == null || link.state() == null || said == null) {
+            throw new IllegalArgumentException("a link of a relay lacks its node, state or answers");
+        }
+        long failures = said.failedMs() == null ? 0 : said.failures();
+        return new LinkFacts(
+                link.chainId(),
+                plain(link.validator()),
+                plain(link.state()),
+                link.sinceSeconds(),
+                link.requests(),
+                plain(link.lastAsked()),
+                plain(link.lastError()),
+                link.roundTripMs(),
+                new MemberFacts.Answers(
+                        said.signedMs(), said.late(), failures, said.failedMs(), said.refused(), plain(said.reason())),
+                link.reasons().filtered(FromRelay::plain));
+    }
+
+    private static String plain(String text) {
+        return text == null
+                ? null
+                : text.substring(0, Math.min(text.length(), RelayReports.LONGEST_TEXT))
+                        .replaceAll("\\p{C}", "?");
+    }
+}

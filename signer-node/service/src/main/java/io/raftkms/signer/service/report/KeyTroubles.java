@@ -1,0 +1,165 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.signer.service.StartLine;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
+import java.util.List;
+import java.util.Optional;
+
+/** Why a chain's key signs nothing, whatever the node asks for: the ledger stops the key, or the members cannot use it. */
+final class KeyTroubles {
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final String configuration;
+
+    KeyTroubles(ClusterReport report, ChainEvidence chain) {
+        this.report = report;
+        this.chain = chain;
+        this.configuration = ConfigurationPaths.ofSelf(report);
+    }
+
+    /** Present if the chain has left the cluster. */
+    Optional<ChainTrouble> retired() {
+        if (chain.keys().isEmpty() || !chain.notEnrolled().isEmpty()) {
+            return Optional.empty();
+        }
+        if (chain.unsealed().isEmpty()) {
+            return Optional.of(ChainTrouble.blocking(ChainState.MOVED_OUT, movedOut()));
+        }
+        return report.unusedKeys().stream()
+                .filter(key -> chain.held().isEmpty() && key.chainId().equals(chain.id()))
+                .findFirst()
+                .map(key -> ChainTrouble.blocking(
+                        ChainState.NOT_CONFIGURED,
+                        new NotReady(
+                                "no member has chain " + chain.id() + " in its configuration",
+                                "if the chain continues, add it to the configuration of every member and reload them; if it"
+                                        + " has ended or has a new id, retire its key: "
+                                        + key.retirement(configuration))));
+    }
+
+    private NotReady movedOut() {
+        String back = "to sign here again, stop the other signer and import its newest state file: "
+                + command("state import") + " STATE-FILE";
+        return new NotReady(
+                "key of chain " + chain.id() + " is sealed",
+                chain.held().isEmpty()
+                        ? "nothing to do"
+                        : "remove the chain from the configuration of every member; or, " + back);
+    }
+
+    /** The first thing that stops a key of the chain. Only for a member that hears the leader: its ledger is current. */
+    Optional<ChainTrouble> find() {
+        if (chain.inUse().isEmpty()) {
+            return Optional.of(chain.unsealed().isEmpty() ? notEnrolled() : missing());
+        }
+        List<ChainTrouble> stopped = chain.inUse().stream()
+                .flatMap(key -> paused(key).or(() -> unusable(key)).or(() -> lowered(key)).stream())
+                .toList();
+        boolean anotherSigns = stopped.size() < chain.inUse().size();
+        return stopped.stream()
+                .findFirst()
+                .map(first -> new ChainTrouble(first.state(), anotherSigns, first.reason(), first.why()));
+    }
+
+    private ChainTrouble notEnrolled() {
+        if (chain.held().isEmpty()) {
+            return ChainTrouble.blocking(
+                    ChainState.NOT_ENROLLED,
+                    new NotReady(
+                            "no member has a key for chain " + chain.id(),
+                            "add the chain and its key to the configuration of every member, then run on each: raftkms"
+                                    + " reload -c " + configuration));
+        }
+        String member = chain.held().stream()
+                .map(ChainEvidence.HeldKey::member)
+                .filter(report.self()::equals)
+                .findFirst()
+                .orElse(chain.held().get(0).member());
+        // The member knows which command its home allows.
+        String next = report.answering().stream()
+                .filter(one -> one.name().equals(member))
+                .flatMap(one -> one.facts().chains().notEnrolled().stream())
+                .filter(key -> key.chainId().equals(chain.id()))
+                .map(ChainFacts.NotEnrolled::next)
+                .findFirst()
+                .orElse(FirstMarks.IMPORT + " -c " + ConfigurationPaths.of(report, member) + " --chain-id "
+                        + chain.id());
+        return ChainTrouble.blocking(ChainState.NOT_ENROLLED, NotReady.notEnrolled(chain.id(), on(member) + next));
+    }
+
+    private ChainTrouble missing() {
+        return ChainTrouble.blocking(
+                ChainState.KEY_UNUSABLE,
+                new NotReady(
+                        "no member that answers has the key that is enrolled on chain " + chain.id(),
+                        "put key " + chain.unsealed().get(0).address() + " in its place on every member, then run on"
+                                + " each: raftkms reload -c " + configuration));
+    }
+
+    private Optional<ChainTrouble> paused(KeyReport key) {
+        String which = chain.inUse().size() > 1 ? " --public-key " + key.publicKey() : "";
+        return NotReady.ofState(key)
+                .map(why ->
+                        ChainTrouble.blocking(ChainState.PAUSED, new NotReady(why.cause(), command("resume") + which)));
+    }
+
+    private Optional<ChainTrouble> unusable(KeyReport key) {
+        return report.leading().flatMap(leader -> {
+            Optional<MemberFacts.Key> own = chain.heldBy(leader.name(), key.publicKey());
+            if (own.filter(MemberFacts.Key::usable).isPresent()) {
+                return Optional.empty();
+            }
+            String file = ConfigurationPaths.of(report, leader.name());
+            String next = own.isPresent()
+                    ? "read the log of member " + leader.name() + ", and test the key there: raftkms doctor -c " + file
+                    : "add the chain and its key to the configuration of member " + leader.name()
+                            + ", then run there: raftkms reload -c " + file;
+            return Optional.of(ChainTrouble.blocking(
+                    ChainState.KEY_UNUSABLE,
+                    new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));
+        });
+    }
+
+    /** The advice has no height: operators must bring their own, since the leader may have written the ledger's. */
+    private Optional<ChainTrouble> lowered(KeyReport key) {
+        List<String> withholding = report.answering().stream()
+                .filter(member -> member.facts().chains().unacceptedLowerings().contains(chain.id()))
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        Optional<ShareFacts> shares = report.leading().stream()
+                .flatMap(leader -> leader.facts().shares().stream())
+                .filter(one -> one.publicKey().equals(key.publicKey()))
+                .findFirst();
+        if (withholding.isEmpty() || shares.isEmpty()) {
+            return Optional.empty();
+        }
+        long giving = shares.get().fitting().stream()
+                .filter(member -> !withholding.contains(member))
+                .count();
+        if (giving >= shares.get().threshold() && !withholding.contains(report.leader())) {
+            return Optional.empty();
+        }
+        String first = withholding.contains(report.self()) ? report.self() : withholding.get(0);
+        String headline = "the lowered mark of chain " + chain.id() + " is not accepted";
+        return Optional.of(ChainTrouble.blocking(
+                ChainState.KEY_UNUSABLE,
+                new NotReady(
+                        headline,
+                        headline + " by " + String.join(", ", withholding) + ", so too few members give their share",
+                        "only if you lowered the mark yourself, run this on each of these members, with the height that"
+                                + " you chose: " + on(first) + "raftkms cluster shares accept-lowering -c "
+                                + ConfigurationPaths.of(report, first) + " --chain-id "
+                                + StartLine.shellWord(chain.id()) + " --height H")));
+    }
+
+    private String on(String member) {
+        return member.equals(report.self()) ? "" : "on member " + member + ": ";
+    }
+
+    private String command(String name) {
+        return "raftkms " + name + " -c " + configuration + " --chain-id " + StartLine.shellWord(chain.id());
+    }
+}

@@ -1,0 +1,152 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/** Why no node asks for the votes of a chain, as far as the links show it. */
+final class NodeTroubles {
+    private final ClusterReport report;
+    private final ChainEvidence chain;
+    private final RequestTroubles requests;
+    private final String nobody;
+
+    NodeTroubles(ClusterReport report, ChainEvidence chain, RequestTroubles requests) {
+        this.report = report;
+        this.chain = chain;
+        this.requests = requests;
+        this.nobody = "no node of " + chain.id() + " asks for signatures";
+    }
+
+    /** Present if no node is connected. */
+    Optional<ChainTrouble> absent() {
+        if (chain.nodeAsks()) {
+            return Optional.empty();
+        }
+        if (chain.links().isEmpty()) {
+            return Optional.of(waiting(noLink()));
+        }
+        List<HeldLink> current =
+                chain.links().stream().filter(HeldLink::current).toList();
+        if (current.isEmpty()) {
+            HeldLink link = chain.links().get(0);
+            return Optional.of(waiting(new NotReady(
+                    nobody,
+                    nobody + ": " + StatusWarnings.silence(link.holder().name(), link.holderHost(), link.heardMs()),
+                    "start the relay there, or open the members' peer ports to it")));
+        }
+        Optional<HeldLink> hanging = current.stream()
+                .filter(link -> link.link().reasons().error().equals(Optional.of(ReasonCode.NODE_SILENT)))
+                .findFirst();
+        if (hanging.isEmpty() && current.stream().anyMatch(HeldLink::parked)) {
+            return Optional.of(waiting(servedElsewhere()));
+        }
+        return hanging.or(() -> current.stream()
+                        .filter(link -> link.link().reasons().error().isPresent())
+                        .findFirst())
+                .map(this::failed)
+                .or(() -> Optional.of(
+                        waiting(new NotReady(nobody, "start the node, or check its priv_validator_laddr"))));
+    }
+
+    private NotReady noLink() {
+        String file = ConfigurationPaths.ofSelf(report);
+        String direct = "add its [[validator]] to " + file + " and run: raftkms reload -c " + file;
+        String relays =
+                report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
+        return new NotReady(
+                "no member or relay has a link to a node of " + chain.id(),
+                relays.isEmpty()
+                        ? "start the node's relay, or " + direct
+                        : "start the node's relay, or add the chain to the relay.toml of relay " + relays
+                                + " and to its certificate (raftkms cluster relay renew); without a relay, " + direct);
+    }
+
+    private ChainTrouble failed(HeldLink link) {
+        ReasonCode code = link.link().reasons().error().orElseThrow();
+        NotReady why = new NotReady(
+                nobody + ": " + code.summary(),
+                nobody + " (" + link.link().lastError() + ")",
+                code.advice(requests.situation(link.holder())));
+        return new ChainTrouble(ChainState.WAITING_FOR_NODE, true, Optional.of(code), why);
+    }
+
+    /** The node takes connections, so it runs. It serves one signer at a time. */
+    private NotReady servedElsewhere() {
+        String silent = report.members().stream()
+                .filter(member -> member.facts() == null)
+                .map(ClusterReport.Member::name)
+                .collect(Collectors.joining(", "));
+        String headline = nobody + ", though it runs";
+        return silent.isEmpty()
+                ? new NotReady(
+                        headline,
+                        headline + ": another signer may serve it",
+                        "stop any other signer of this node for good, such as an old tmkms; if there is none, restart"
+                                + " the node")
+                : new NotReady(
+                        headline,
+                        headline + ": it may still wait for " + silent + ", without an answer here",
+                        "wait some seconds; if this stays, restart the node");
+    }
+
+    /** Why a connected node has no recent signature. */
+    ChainTrouble idle() {
+        Optional<HeldLink> unsigned = chain.lastUnsigned();
+        if (unsigned.isPresent()) {
+            return waiting(notRepeated(unsigned.get()));
+        }
+        HeldLink link =
+                chain.links().stream().filter(HeldLink::admitted).findFirst().orElseThrow();
+        String connected = "the node of " + chain.id() + " is connected, but ";
+        if (TimeUnit.SECONDS.toMillis(link.link().sinceSeconds()) < HeldLink.QUIET_MS
+                && link.signedMs().isEmpty()) {
+            return waiting(new NotReady(
+                    connected + "has not asked for a vote yet",
+                    "wait for the next block; if this stays, see in the node's /status whether it is catching_up"));
+        }
+        return waiting(new NotReady(
+                connected + "asks for no votes",
+                chain.observed().map(seen -> seen.halted()).isPresent()
+                        ? "see in the node's /status whether it is catching_up"
+                        : "see in the node's /status whether it is catching_up, whether the chain is halted, and whether"
+                                + " the validator is jailed; with rpc in the chain's [[chain]] table, the status tells"
+                                + " these apart"));
+    }
+
+    /** The cause of the last failure has ended, but the node repeats a request only after a restart. */
+    NotReady notRepeated(HeldLink link) {
+        String headline = "the node of " + chain.id() + " has not asked since a request got no signature";
+        String at = link.link().lastAsked() == null ? "" : " at " + link.link().lastAsked();
+        return new NotReady(
+                headline,
+                headline
+                        + at
+                        + link.unsigned().map(last -> ": " + last.sentence()).orElse(", for a cause that has ended"),
+                "if the chain is halted and waits for that vote, restart the node; otherwise wait for the next block");
+    }
+
+    /** Links do not say which key they sign with, so with several keys on a chain only the marks show an idle one. */
+    Optional<ChainTrouble> ofOneKey() {
+        Comparator<KeyReport> byHeight = Comparator.comparing(key -> key.mark().height());
+        long newest = chain.inUse().stream()
+                .max(byHeight)
+                .map(key -> key.mark().height())
+                .orElse(0L);
+        return chain.inUse().stream()
+                .min(byHeight)
+                .filter(key -> newest - key.mark().height() > ChainJudge.MISSED_IN_A_ROW)
+                .map(key -> waiting(new NotReady(
+                        "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
+                                + key.mark().height(),
+                        "another key signs at height " + newest + "; check the node of this one")));
+    }
+
+    private static ChainTrouble waiting(NotReady why) {
+        return ChainTrouble.outside(ChainState.WAITING_FOR_NODE, why);
+    }
+}

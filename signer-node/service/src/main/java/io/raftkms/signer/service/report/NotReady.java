@@ -1,0 +1,208 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.service.api.KeyReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Why something is not signed, and the command that helps.
+ *
+ * @param headline the cause in a few words, without details that change from one request to the next
+ * @param cause the whole cause
+ * @param next a command, or what to look at; a command comes last
+ */
+public record NotReady(String headline, String cause, String next) {
+    private static final String PAUSED = "paused";
+    private static final String NO_LEADER = "no leader";
+    private static final String START =
+            "start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)";
+
+    /** For a cause that is short enough to be its own headline. */
+    public NotReady(String cause, String next) {
+        this(cause, cause, next);
+    }
+
+    public String line() {
+        return "NOT READY: " + cause + ": " + next;
+    }
+
+    /** The same, with this configuration file in its commands; see {@link ConfigurationPaths#fill}. */
+    public NotReady on(String configuration) {
+        return new NotReady(headline, cause, ConfigurationPaths.fill(next, configuration));
+    }
+
+    /** @param missing the members whose hello is still missing, with reasons */
+    public static NotReady hello(String missing) {
+        return new NotReady("waiting for other members", "waiting for hello from " + missing, START);
+    }
+
+    /** @param joiner this member, which no membership in its log names */
+    public static NotReady toBeAdded(MemberSettings.Member joiner) {
+        return new NotReady(
+                "waiting to be added to the cluster",
+                "raftkms cluster add (or replace OLD) '" + joiner.id() + "="
+                        + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort() + "," + joiner.peerPort()
+                        + "'" + (joiner.listener() ? " --listener" : "") + " -c FILE on a member of it");
+    }
+
+    /** Checked before every other cause: otherwise the advice would be to enrol the wrong key. */
+    public static NotReady lacking(Failure failure) {
+        return new NotReady(
+                "this member lacks an enrolled key",
+                failure.code() + " " + failure.detail(),
+                failure.toDo().orElse(failure.code().toDo()));
+    }
+
+    /**
+     * Why the first of a member's keys would not sign.
+     *
+     * @param enrolling the command that enrols a key
+     */
+    public static Optional<NotReady> ofKeys(
+            LedgerState ledger,
+            List<KeyId> configured,
+            Optional<MemberFacts> ofLeader,
+            Function<KeyId, String> enrolling) {
+        if (configured.isEmpty()) {
+            return Optional.of(new NotReady("no key is configured", "raftkms config check"));
+        }
+        for (KeyId key : configured) {
+            Optional<NotReady> one = ofKey(key, ledger.key(key), ofLeader, enrolling);
+            if (one.isPresent()) {
+                return one;
+            }
+        }
+        return Optional.empty();
+    }
+
+    public static NotReady silent(MemberFacts.Drill drill) {
+        return new NotReady(
+                "this member is silent for a drill of site " + drill.site(),
+                "wait until it comes back by itself, or restart it to end its silence");
+    }
+
+    public static NotReady witnessLeads(MemberId witness) {
+        return new NotReady(
+                "the witness " + witness.name() + " leads, and has no key",
+                "ask again in a moment; if this stays, raftkms start -c FILE on a member with the key");
+    }
+
+    /**
+     * No leader is heard. The advice depends on what the other members say: those that answer need not be started.
+     *
+     * @param asked whether the members without facts were asked for them
+     */
+    public static NotReady noLeader(String self, List<ClusterReport.Member> members, boolean asked) {
+        Optional<String> leader = members.stream()
+                .filter(one -> !one.name().equals(self) && one.facts() != null)
+                .filter(one -> one.facts().leads(one.name()))
+                .map(ClusterReport.Member::name)
+                .findFirst();
+        if (leader.isPresent()) {
+            return new NotReady(
+                    NO_LEADER + " is heard here, while " + leader.get() + " leads the others",
+                    "open the Raft ports between this member and the others; this tests them: raftkms doctor -c FILE");
+        }
+        String cause = members.stream()
+                .map(one -> one.name() + " (" + one.address() + ")")
+                .collect(Collectors.joining(", ", NO_LEADER + ": a majority of ", " must run and reach each other"));
+        List<String> silent = members.stream()
+                .filter(one -> one.facts() == null)
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        String next = !asked
+                ? START
+                : silent.isEmpty()
+                        ? "they all run, so ask again in a moment; if this stays, open their Raft ports to each other;"
+                                + " this tests them: raftkms doctor -c FILE"
+                        : SiteWarnings.drill(members)
+                                .flatMap(drill -> duringDrill(drill, silent))
+                                .orElse(START + ": no answer from " + String.join(", ", silent));
+        return new NotReady(NO_LEADER, cause, next);
+    }
+
+    /** A member that is silent for a drill runs, so starting it does nothing. A restart ends its silence. */
+    private static Optional<String> duringDrill(MemberFacts.Drill drill, List<String> silent) {
+        List<String> drilled = silent.stream().filter(drill.members()::contains).toList();
+        List<String> failed =
+                silent.stream().filter(name -> !drilled.contains(name)).toList();
+        if (drilled.isEmpty()) {
+            return Optional.empty();
+        }
+        String restart = "restart " + String.join(", ", drilled) + " (systemctl restart raftkms there)";
+        return Optional.of(
+                failed.isEmpty()
+                        ? "ask again in a moment; if this stays, " + restart + " to end the drill of site "
+                                + drill.site()
+                        : String.join(", ", failed) + " failed during the drill of site " + drill.site()
+                                + ", which lasts another " + drill.secondsLeft() + " s; to end the drill now, "
+                                + restart);
+    }
+
+    private static Optional<NotReady> ofKey(
+            KeyId key, Optional<KeyState> state, Optional<MemberFacts> ofLeader, Function<KeyId, String> enrolling) {
+        String chain = key.chainId();
+        if (state.isEmpty()) {
+            return Optional.of(notEnrolled(chain, enrolling.apply(key)));
+        }
+        Optional<NotReady> stopped = ofState(KeyReport.of(state.get()));
+        return stopped.or(() -> ofLeader.filter(facts -> !facts.keys().contains(MemberFacts.Key.of(key, true)))
+                .map(facts -> new NotReady("key of chain " + chain + " does not sign on the leader", "see its log")));
+    }
+
+    /** @param command enrols the key */
+    static NotReady notEnrolled(String chain, String command) {
+        return new NotReady("key of chain " + chain + " is not enrolled", command);
+    }
+
+    /**
+     * A key that is not enrolled on its chain here, but on another one that this member does not have: the id of the
+     * chain is probably mistyped. To enrol the key would then not help.
+     */
+    public static Optional<NotReady> mistyped(
+            LedgerState ledger, List<KeyId> configured, Function<KeyId, String> enrolling) {
+        for (KeyId key : configured) {
+            Optional<String> meant = ledger.key(key).isPresent()
+                    ? Optional.empty()
+                    : ledger.keys().stream()
+                            .filter(other -> !other.sealed() && !configured.contains(other.key()))
+                            .filter(other -> other.key().publicKey().equals(key.publicKey()))
+                            .map(other -> other.key().chainId())
+                            .findFirst();
+            if (meant.isPresent()) {
+                NotReady plain = notEnrolled(key.chainId(), enrolling.apply(key));
+                return Optional.of(new NotReady(
+                        plain.headline(),
+                        plain.cause() + ", but on chain " + meant.get() + " it is",
+                        "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run raftkms reload -c"
+                                + " FILE; if it is another chain, " + plain.next()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Why an enrolled key signs nothing now; empty if it does. */
+    static Optional<NotReady> ofState(KeyReport key) {
+        String chain = key.chainId();
+        if (key.state().equals(KeyReport.SEALED)) {
+            return Optional.of(new NotReady("key of chain " + chain + " is sealed", "raftkms state show -c FILE"));
+        }
+        // A pause that begins at a later height does not hold anything back yet.
+        boolean paused = key.state().equals(PAUSED)
+                && (key.pausedFrom() == null || key.pausedFrom() <= key.mark().height() + 1);
+        return paused
+                ? Optional.of(new NotReady(
+                        "key of chain " + chain + " is paused", "raftkms resume -c FILE --chain-id " + chain))
+                : Optional.empty();
+    }
+}

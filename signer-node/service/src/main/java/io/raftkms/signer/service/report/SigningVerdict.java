@@ -1,0 +1,87 @@
+package io.raftkms.signer.service.report;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Whether every chain signs, as the JSON field {@code verdict} has it. Alarms rely on this meaning; {@link ChainSummary}
+ * is what people see. The JSON form is final: fields may be added, but never changed or removed.
+ *
+ * @param signing whether votes are signed on every chain that is expected to sign
+ * @param headline a few words, for a small screen: {@code SIGNING: CHAIN at POSITION} or {@code NOT SIGNING: CAUSE}
+ * @param cause the whole cause for the first chain that does not sign; null while votes are signed
+ * @param next the command that helps, or what to look at; null while votes are signed
+ * @param warnings what is wrong on single members or links although votes are signed, one sentence each
+ */
+public record SigningVerdict(boolean signing, String headline, String cause, String next, List<String> warnings) {
+    private static final int MOST_CHAINS = 3;
+
+    /** {@code SIGNING: CHAIN at POSITION}, or {@code NOT SIGNING: CAUSE: COMMAND}. */
+    public String sentence() {
+        return signing ? headline : "NOT SIGNING: " + cause + ": " + next;
+    }
+
+    static SigningVerdict of(ClusterReport report) {
+        List<ChainEvidence> chains = ChainEvidence.all(report);
+        List<ChainStatus> expected = chains.stream()
+                .filter(chain -> isExpected(report, chain, chains))
+                .map(chain -> new ChainJudge(report, chain).status())
+                .toList();
+        // Votes that are missing from the commits were signed all the same.
+        Optional<NotReady> trouble = expected.isEmpty()
+                ? Optional.of(ChainSummary.ofNone(report, report.chains()))
+                : expected.stream()
+                        .filter(chain -> !chain.signs() && chain.chainState() != ChainState.MISSING_FROM_COMMITS)
+                        .findFirst()
+                        .map(ChainStatus::why);
+        List<String> warnings = StatusWarnings.of(report, chains);
+        return trouble.map(why ->
+                        new SigningVerdict(false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings))
+                .orElseGet(() -> new SigningVerdict(true, positions(expected), null, null, warnings));
+    }
+
+    /** Why votes are lost although the cluster is ready for them; empty if none are, or none were asked for. */
+    public static Optional<NotReady> lost(ClusterReport report) {
+        List<ChainEvidence> chains = ChainEvidence.all(report);
+        return chains.stream()
+                .flatMap(chain -> new RequestTroubles(report, chain)
+                        .find().filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)).stream())
+                .findFirst()
+                .map(ChainTrouble::why);
+    }
+
+    /**
+     * Nobody waits for a chain that no member has any more. A chain without an enrolled key is mistyped, or not set up
+     * yet, if only a minority has it, or if no node asks for it while its key signs on another chain.
+     */
+    private static boolean isExpected(ClusterReport report, ChainEvidence chain, List<ChainEvidence> all) {
+        if (chain.keys().stream().anyMatch(chain::isHeld)) {
+            return true;
+        }
+        if (!chain.unsealed().isEmpty()
+                && report.unusedKeys().stream().noneMatch(key -> key.chainId().equals(chain.id()))) {
+            return true;
+        }
+        boolean signsElsewhere = all.stream()
+                .filter(ChainEvidence::signs)
+                .flatMap(other -> other.keys().stream())
+                .anyMatch(chain::isHeld);
+        long having = chain.held().stream()
+                .map(ChainEvidence.HeldKey::member)
+                .distinct()
+                .count();
+        long able = report.answering().stream()
+                .filter(member -> !member.facts().keys().isEmpty())
+                .count();
+        return 2 * having > able && (!signsElsewhere || chain.nodeAsks());
+    }
+
+    private static String positions(List<ChainStatus> chains) {
+        int more = chains.size() - MOST_CHAINS;
+        return chains.stream()
+                .limit(MOST_CHAINS)
+                .map(chain -> chain.chainId() + " at " + chain.position())
+                .collect(Collectors.joining(", ", "SIGNING: ", more > 0 ? " and " + more + " more" : ""));
+    }
+}

@@ -1,0 +1,154 @@
+package io.raftkms.signer.service.report;
+
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.ChainEvidence.HeldKey;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * What is wrong on single members, relays or links, although the cluster may be healthy and its chains may sign.
+ *
+ * <p>{@code upgrade.sh} and the pods' readiness look for warnings that begin with {@code member NAME} and contain {@code
+ * cannot sign} or {@code no key}. Keep these words for a member that lacks a key, and use them for nothing else.
+ */
+final class StatusWarnings {
+    private final ClusterReport report;
+    private final List<ChainEvidence> chains;
+    private final List<String> warnings = new ArrayList<>();
+
+    private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
+        this.report = report;
+        this.chains = chains;
+    }
+
+    /** One sentence for each warning. */
+    static List<String> of(ClusterReport report, List<ChainEvidence> chains) {
+        StatusWarnings found = new StatusWarnings(report, chains);
+        report.answering().forEach(found::ofMember);
+        report.relays().forEach(found::ofRelay);
+        chains.forEach(found::ofChain);
+        found.warnings.addAll(SiteWarnings.of(report));
+        return List.copyOf(found.warnings);
+    }
+
+    /**
+     * Whether the chain is a mistyped id: nothing is enrolled on it, and each member that has it lacks the same key on a
+     * chain on which other members use that key.
+     */
+    static boolean isMistyped(ChainEvidence chain, List<ChainEvidence> all) {
+        return chain.keys().isEmpty()
+                && !chain.held().isEmpty()
+                && chain.held().stream().allMatch(own -> all.stream().anyMatch(meant -> isMeant(meant, own)));
+    }
+
+    private static boolean isMeant(ChainEvidence chain, HeldKey own) {
+        String publicKey = own.key().publicKey();
+        return chain.heldBy(own.member(), publicKey).isEmpty()
+                && chain.inUse().stream().anyMatch(key -> key.publicKey().equals(publicKey));
+    }
+
+    static String silence(String relay, String host, long heardMs) {
+        return "relay " + relay + " at " + host + " has not been heard for " + TimeUnit.MILLISECONDS.toSeconds(heardMs)
+                + " s";
+    }
+
+    private void ofMember(ClusterReport.Member member) {
+        String name = member.name();
+        String file = ConfigurationPaths.of(report, name);
+        Optional<String> leader =
+                Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
+        if (leader.isPresent() && "".equals(member.facts().follows())) {
+            warnings.add("member " + name + " runs, but hears no leader, while " + leader.get()
+                    + " leads: the Raft port of " + member.address() + " must be open to the others, and theirs to it");
+        }
+        List<String> mistyped = chains.stream()
+                .filter(chain ->
+                        chain.held().stream().anyMatch(own -> own.member().equals(name)))
+                .filter(chain -> isMistyped(chain, chains))
+                .map(ChainEvidence::id)
+                .toList();
+        mistyped.forEach(chain -> warnings.add("member " + name + ": no key is enrolled on chain " + chain
+                + "; if the id is mistyped, correct it in its raftkms.toml and run there: raftkms reload -c " + file));
+        if (!mistyped.isEmpty() || member.role().equals("listener") || member.witness()) {
+            return;
+        }
+        for (ChainEvidence chain : chains) {
+            boolean lacks = needed(chain)
+                    .anyMatch(key -> chain.heldBy(name, key.publicKey())
+                            .filter(MemberFacts.Key::usable)
+                            .isEmpty());
+            if (lacks) {
+                warnings.add(
+                        "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
+                                + " the key does not work; test it there: raftkms doctor -c " + file);
+            }
+        }
+    }
+
+    private Stream<KeyReport> needed(ChainEvidence chain) {
+        return chain.unsealed().stream()
+                .filter(key -> report.unusedKeys().stream()
+                        .noneMatch(unused -> unused.chainId().equals(chain.id())
+                                && unused.publicKey().equals(key.publicKey())));
+    }
+
+    private void ofRelay(RelayReport relay) {
+        if (relay.reachable()) {
+            relay.warnings()
+                    .forEach(warning -> warnings.add("relay " + relay.name()
+                            + (relay.title().equals(RelayIdentity.commonName(relay.name()))
+                                    ? ""
+                                    : " on " + relay.host())
+                            + ": " + warning));
+        } else {
+            warnings.add(silence(relay.name(), relay.host(), relay.heardMs()));
+        }
+    }
+
+    private void ofChain(ChainEvidence chain) {
+        boolean secondKey = !chain.inUse().isEmpty()
+                && chain.notEnrolled().stream()
+                        .anyMatch(own -> chain.inUse().stream()
+                                .allMatch(key -> chain.heldBy(own.member(), key.publicKey())
+                                        .isPresent()));
+        if (secondKey) {
+            warnings.add(
+                    "another key of chain " + chain.id() + " is configured, but not enrolled; this names it: raftkms"
+                            + " doctor -c " + ConfigurationPaths.ofSelf(report));
+        }
+        RequestTroubles requests = new RequestTroubles(report, chain);
+        for (HeldLink link : chain.links()) {
+            String node = "node " + link.link().validator() + " of " + chain.id();
+            if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
+                warnings.add(
+                        "the last " + link.link().answers().late() + " signatures for " + node + " took more than a"
+                                + " second each, and may have missed their blocks; measure the leader's disk there: raftkms doctor"
+                                + " -c " + ConfigurationPaths.of(report, String.valueOf(report.leader())));
+            }
+            link.unsigned()
+                    .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
+                    .filter(last -> link.admitted() && chain.signs())
+                    .ifPresent(last -> warnings.add(link.holder() + " refuses the votes of " + node
+                            + ", while another node's are signed: " + last.sentence()));
+            // The votes between them are signed, so the chain's line does not show these.
+            if (link.signs()) {
+                unsigned("proposal", link.link().reasons().proposal(), link, requests);
+                unsigned("request for raw bytes", link.link().reasons().rawBytes(), link, requests);
+            }
+        }
+    }
+
+    private void unsigned(String what, UnsignedRequests last, HeldLink link, RequestTroubles requests) {
+        if (last != null
+                && last.refused()
+                && (last.inRow() >= RequestTroubles.LOST || last.agoMs() < HeldLink.QUIET_MS)) {
+            warnings.add("the last " + what + " of " + link.link().chainId() + " was refused: " + last.sentence() + ": "
+                    + last.advice(requests.situation(link.holder())));
+        }
+    }
+}

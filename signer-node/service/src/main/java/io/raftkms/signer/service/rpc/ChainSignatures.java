@@ -1,0 +1,198 @@
+package io.raftkms.signer.service.rpc;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.SignatureVerifier;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * The signatures of one key on one chain, as a node's commits show them. Only what verifies under the key counts, so a
+ * node cannot invent a signature. It can hide them, and prevotes, proposals and votes that came too late are in no
+ * commit: to find nothing proves nothing.
+ */
+public final class ChainSignatures {
+    /** How many blocks are read one by one, at the top and right above the mark. */
+    static final int CLOSE = 5;
+    /** A search through ten million blocks needs less than a hundred. */
+    static final int MOST_READ = 200;
+    /** How often a search asks for one commit before the search fails. */
+    static final int ATTEMPTS = 3;
+
+    private final KeyId key;
+    private final String address;
+    private final SignatureVerifier verifier;
+
+    public ChainSignatures(KeyId key) {
+        this.key = key;
+        this.address = ConsensusAddress.of(key.publicKey()).hex();
+        this.verifier = SignatureVerifier.of(key.publicKey());
+    }
+
+    /** The address of the key, upper-case hex, as in commits. */
+    public String address() {
+        return address;
+    }
+
+    /** Position of the key's precommit in a commit, if it has a valid one above the mark. */
+    public Optional<HeightRoundStep> above(HeightRoundStep mark, Commit commit) {
+        Optional<CanonicalVote> vote = precommit(commit).map(found -> found.vote(key.chainId()));
+        return vote.flatMap(CanonicalVote::at)
+                .filter(at -> at.compareTo(mark) > 0)
+                .filter(at -> verifier.verifies(
+                        vote.get().signBytes(), precommit(commit).get().signature()));
+    }
+
+    private Optional<Precommit> precommit(Commit commit) {
+        return commit.precommits().getOrDefault(address, Optional.empty());
+    }
+
+    /**
+     * What a search found.
+     *
+     * @param highest the highest position with a signature above the mark; empty if none was found
+     * @param newest height of the newest block, as the node says; 0 if it did not answer
+     * @param trouble why fewer commits were read than there are to read; empty if nothing failed
+     */
+    public record Search(Optional<HeightRoundStep> highest, long newest, Optional<String> trouble) {}
+
+    /**
+     * Searches a node's commits for signatures above a mark. A node that is catching up is searched too: what the key
+     * has signed in an old block, it has signed. Never fails; takes at most the limit and one more call.
+     *
+     * @param nanoTime a monotonic clock
+     */
+    public Search search(ChainRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
+            throws InterruptedException {
+        SearchRun reading = new SearchRun(node, mark, nanoTime, nanoTime.getAsLong() + limit.toNanos());
+        try {
+            reading.run();
+            return new Search(reading.highest, reading.newest, Optional.empty());
+        } catch (IOException e) {
+            return new Search(reading.highest, reading.newest, Optional.of(e.getMessage()));
+        }
+    }
+
+    /** The same for one address. */
+    public Search search(NodeRpc node, HeightRoundStep mark, Duration limit, LongSupplier nanoTime)
+            throws InterruptedException {
+        return search(node.of(key.chainId()), mark, limit, nanoTime);
+    }
+
+    /**
+     * Refuses a mark that is below a signature that was found.
+     *
+     * @param mark the mark that the key would have
+     * @param next what to do once no other signer runs
+     */
+    public CommandException refusal(HeightRoundStep mark, Search found, String next) {
+        HeightRoundStep signed = found.highest().orElseThrow();
+        return new CommandException(
+                MessageCode.MARK_BELOW_SIGNATURE,
+                "the commit of block " + signed.height() + " on chain " + key.chainId() + " has a signature of "
+                        + address + ", but the key would "
+                        + (mark.equals(HeightRoundStep.ZERO)
+                                ? "begin as if it had signed nothing"
+                                : "sign above " + mark.asMark())
+                        + ", and could sign there twice; nothing was changed",
+                "stop every other signer of the key; then " + next);
+    }
+
+    /** The note for an answer that a search could not confirm. */
+    public String unconfirmedNote(String why) {
+        return "not compared with the signatures of " + address + " on chain " + key.chainId() + ": " + why;
+    }
+
+    /**
+     * One search. A signer that is in use has signed the newest blocks. One that was used until yesterday has signed
+     * right above an older mark, and further down from the top, where the search looks at distances that double. Then
+     * it closes in on the last signature.
+     */
+    private final class SearchRun {
+        private final ChainRpc node;
+        private final HeightRoundStep mark;
+        private final LongSupplier nanoTime;
+        private final long deadline;
+        private Optional<HeightRoundStep> highest = Optional.empty();
+        private long newest;
+        private int read;
+
+        SearchRun(ChainRpc node, HeightRoundStep mark, LongSupplier nanoTime, long deadline) {
+            this.node = node;
+            this.mark = mark;
+            this.nanoTime = nanoTime;
+            this.deadline = deadline;
+        }
+
+        void run() throws IOException, InterruptedException {
+            NodeStatus status = node.status();
+            newest = status.height();
+            long first = Math.max(Math.max(1, mark.height()), status.earliest());
+            long top = Math.max(first, newest - CLOSE + 1);
+            for (long height = newest; height >= top; height--) {
+                if (isSignedIn(height)) {
+                    return;
+                }
+            }
+            long signed = 0;
+            for (long height = first; height < Math.min(first + CLOSE, top); height++) {
+                signed = isSignedIn(height) ? height : signed;
+            }
+            long notSigned = top;
+            for (long down = 2 * CLOSE; down < newest - first - CLOSE && signed < newest - down; down *= 2) {
+                if (isSignedAround(newest - down)) {
+                    signed = newest - down;
+                } else {
+                    notSigned = newest - down;
+                }
+            }
+            while (signed > 0 && notSigned - signed > 1) {
+                long between = signed + (notSigned - signed) / 2;
+                if (isSignedAround(between)) {
+                    signed = between;
+                } else {
+                    notSigned = between;
+                }
+            }
+            if (highest.isEmpty() && status.catchingUp()) {
+                throw new IOException("node " + node + ": it is catching up, its newest block is " + newest);
+            }
+        }
+
+        /** A good validator misses a block now and then, but seldom two. */
+        private boolean isSignedAround(long height) throws IOException, InterruptedException {
+            return isSignedIn(height) || isSignedIn(height - 1);
+        }
+
+        private boolean isSignedIn(long height) throws IOException, InterruptedException {
+            if (read == MOST_READ || nanoTime.getAsLong() - deadline > 0) {
+                throw new IOException("node " + node + ": only " + read + " commits could be read in time");
+            }
+            Optional<HeightRoundStep> found = above(mark, commit(height));
+            read++;
+            if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {
+                highest = found;
+            }
+            return found.isPresent();
+        }
+
+        /** Behind a load balancer, the next call reaches another node, which may have the block. */
+        private Commit commit(long height) throws IOException, InterruptedException {
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return node.commit(height);
+                } catch (IOException e) {
+                    if (attempt == ATTEMPTS || nanoTime.getAsLong() - deadline > 0) {
+                        throw e;
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftkms.signer.service.rpc;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import java.util.List;
+
+/**
+ * A node's answer to {@code /consensus_state}: the height that it is deciding, and the votes that it has for that
+ * height. The answer abbreviates signatures, so nothing in it can be verified.
+ *
+ * @param step CometBFT's {@code RoundStepType}, from 1 (new height) to 8 (commit)
+ * @param proposer address of the round's proposer, upper-case hex
+ * @param votes for a block or for nil, in all rounds
+ */
+public record ConsensusState(long height, int round, int step, String proposer, List<Vote> votes) {
+    /** {@code RoundStepNewRound}, in which a node of a chain without empty blocks waits for a transaction. */
+    private static final int NEW_ROUND = 2;
+
+    public ConsensusState {
+        votes = List.copyOf(votes);
+    }
+
+    /**
+     * A prevote or precommit.
+     *
+     * @param addressPrefix the first 6 bytes of the validator's address, upper-case hex
+     */
+    public record Vote(String addressPrefix, int round, Step step) {}
+
+    /**
+     * The positions at which the node has a vote of a validator, in ascending order.
+     *
+     * @param address upper-case hex
+     */
+    public List<HeightRoundStep> votesOf(String address) {
+        return votes.stream()
+                .filter(vote -> address.startsWith(vote.addressPrefix()))
+                .map(vote -> new HeightRoundStep(height, vote.round(), vote.step()))
+                .sorted()
+                .toList();
+    }
+
+    /** Whether the node has not begun to decide this height: it waits for its commit timeout or for a transaction. */
+    public boolean isIdle() {
+        return round == 0 && step <= NEW_ROUND && votes.isEmpty();
+    }
+}

@@ -1,0 +1,189 @@
+package io.raftkms.signer.service.rpc;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.io.Json;
+import java.io.IOException;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}.
+ *
+ * @param result the answer without its envelope
+ */
+record NodeAnswer(JsonNode result) {
+    private static final int OK = 200;
+    /** {@code BlockIDFlagAbsent}: the commit contains no vote of this validator. */
+    private static final int ABSENT = 1;
+
+    private static final int MAX_REASON_CHARS = 300;
+
+    private static final Pattern POSITION = Pattern.compile("([0-9]{1,18})/([0-9]{1,9})/([0-9]{1,3})");
+    /** The beginning of {@code Vote.String()}, which is the same from v0.34 to v1: index, address, height and round. */
+    private static final Pattern VOTE = Pattern.compile("Vote\\{[0-9]+:([0-9A-Fa-f]{12}) [0-9]+/([0-9]{1,9})/");
+    /** Stands for a vote that the node does not have, not for a vote for nil. */
+    private static final String NO_VOTE = "nil-Vote";
+
+    /**
+     * Parses a response. CometBFT sends errors with a reason in the body, with status 500; older versions use status
+     * 200.
+     *
+     * @throws IOException with a message that continues the words "was answered with"
+     */
+    static NodeAnswer parse(int status, byte[] body) throws IOException {
+        JsonNode answer;
+        try {
+            answer = Json.LENIENT.readTree(body);
+        } catch (IOException e) {
+            throw new IOException("status " + status + " and no JSON", e);
+        }
+        if (answer.hasNonNull("error")) {
+            throw new IOException("status " + status + " and the error " + reason(answer.path("error")));
+        }
+        if (status != OK || !answer.has("result")) {
+            throw new IOException("status " + status + (status == OK ? " and no result" : ""));
+        }
+        return new NodeAnswer(answer.path("result"));
+    }
+
+    /** In an error, {@code message} is only its kind, usually Internal error; {@code data} says what happened. */
+    private static String reason(JsonNode error) {
+        String text = error.isValueNode()
+                ? error.asText()
+                : Stream.of("message", "data")
+                        .map(field -> error.path(field).asText())
+                        .filter(part -> !part.isBlank())
+                        .collect(Collectors.joining(": "));
+        return PrintableText.quote(text, MAX_REASON_CHARS);
+    }
+
+    /** @throws IOException also if the node is on another chain */
+    NodeStatus status(String chainId) throws IOException {
+        JsonNode sync = result.path("sync_info");
+        long height = height(sync, "latest_block_height");
+        requireChain(chainId, result.path("node_info").path("network"));
+        return new NodeStatus(
+                height,
+                time(sync, "latest_block_time"),
+                Math.max(0, sync.path("earliest_block_height").asLong()),
+                sync.path("catching_up").asBoolean(true));
+    }
+
+    /** @throws IOException also if the header names another chain */
+    Commit commit(String chainId, long height) throws IOException {
+        JsonNode header = result.path("signed_header").path("header");
+        JsonNode commit = result.path("signed_header").path("commit");
+        if (height(commit, "height") != height || !commit.path("signatures").isArray()) {
+            throw new IOException("the answer is not the commit of height " + height);
+        }
+        requireChain(chainId, header.path("chain_id"));
+        Map<String, Optional<Precommit>> precommits = new HashMap<>();
+        for (JsonNode one : commit.path("signatures")) {
+            if (one.path("block_id_flag").asInt() != ABSENT) {
+                precommits.put(address(one.path("validator_address")), Precommit.parse(height, commit, one));
+            }
+        }
+        return new Commit(
+                height,
+                time(header, "time"),
+                precommits,
+                result.path("canonical").asBoolean(false),
+                commit.path("signatures").size(),
+                header.path("validators_hash").asText());
+    }
+
+    /**
+     * Adds the voting power of each validator on this page, by its address in upper-case hex.
+     *
+     * @return the number of validators on all pages
+     */
+    long validators(Map<String, Long> powers) throws IOException {
+        for (JsonNode one : result.path("validators")) {
+            powers.put(address(one.path("address")), height(one, "voting_power"));
+        }
+        return height(result, "total");
+    }
+
+    ConsensusState consensusState() throws IOException {
+        JsonNode state = result.path("round_state");
+        Matcher position = POSITION.matcher(state.path("height/round/step").asText());
+        if (!position.matches() || !state.path("height_vote_set").isArray()) {
+            throw new IOException("the answer is not a consensus state");
+        }
+        List<ConsensusState.Vote> votes = new ArrayList<>();
+        for (JsonNode round : state.path("height_vote_set")) {
+            votes(round.path("prevotes"), Step.PREVOTE, votes);
+            votes(round.path("precommits"), Step.PRECOMMIT, votes);
+        }
+        return new ConsensusState(
+                Long.parseLong(position.group(1)),
+                Integer.parseInt(position.group(2)),
+                Integer.parseInt(position.group(3)),
+                address(state.path("proposer").path("address")),
+                votes);
+    }
+
+    /** A vote in an unknown format fails the answer: to skip it would hide a signature. */
+    private static void votes(JsonNode texts, Step step, List<ConsensusState.Vote> votes) throws IOException {
+        for (JsonNode text : texts) {
+            Matcher vote = VOTE.matcher(text.asText());
+            if (vote.lookingAt()) {
+                votes.add(new ConsensusState.Vote(
+                        vote.group(1).toUpperCase(Locale.ROOT), Integer.parseInt(vote.group(2)), step));
+            } else if (!text.asText().equals(NO_VOTE)) {
+                throw new IOException(
+                        "the answer has a vote in an unknown format: " + PrintableText.quote(text.asText()));
+            }
+        }
+    }
+
+    private static void requireChain(String chainId, JsonNode named) throws IOException {
+        if (named.asText().isEmpty()) {
+            throw new IOException("the answer names no chain");
+        }
+        if (!named.asText().equals(chainId)) {
+            throw new IOException("the node is on chain " + PrintableText.quote(named.asText()) + ", not " + chainId);
+        }
+    }
+
+    private static String address(JsonNode hex) {
+        return hex.asText().toUpperCase(Locale.ROOT);
+    }
+
+    private static Instant time(JsonNode parent, String field) throws IOException {
+        try {
+            Instant time = Instant.parse(parent.path(field).asText());
+            if (GoTime.isEncodable(time)) {
+                return time;
+            }
+        } catch (DateTimeException e) {
+            throw new IOException("the answer has no " + field, e);
+        }
+        throw new IOException("the answer has an impossible " + field);
+    }
+
+    private static long height(JsonNode parent, String field) throws IOException {
+        try {
+            long height = Long.parseLong(parent.path(field).asText());
+            if (height >= 0) {
+                return height;
+            }
+        } catch (NumberFormatException e) {
+            throw new IOException("the answer has no " + field, e);
+        }
+        throw new IOException("the answer has a negative " + field);
+    }
+}

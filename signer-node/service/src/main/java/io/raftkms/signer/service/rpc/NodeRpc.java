@@ -1,0 +1,204 @@
+package io.raftkms.signer.service.rpc;
+
+import io.raftkms.signer.io.BoundedCall;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * Calls CometBFT's RPC at one address; {@link ChainRpc} chooses among several. The limits on time and size cover a whole
+ * call, from the connection to the last byte of the answer. Redirects are not followed. Any unexpected answer leads to an
+ * {@link IOException} with the reason that the node gave.
+ *
+ * <p>Behind a load balancer, each call may reach another node, even one of another chain. So every answer is checked by
+ * itself:
+ *
+ * <table>
+ * <caption>Why an answer belongs to the chain</caption>
+ * <tr><td>{@code /status}, {@code /commit}<td>it names the chain
+ * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
+ * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain
+ * </table>
+ */
+public final class NodeRpc {
+    /** A commit of ten thousand validators has about three MiB. */
+    static final int MAX_ANSWER = 8 * 1024 * 1024;
+
+    static final Duration CALL = Duration.ofSeconds(10);
+
+    private static final int MOST_PAGES = 100;
+    private static final int HIGHEST_PORT = 65_535;
+    /** The chain goes on between two calls, and the nodes behind one address differ a little. */
+    private static final int NEAR_BLOCKS = 20;
+
+    private final URI base;
+    private final Duration limit;
+
+    /**
+     * @param base as {@code http://127.0.0.1:26657}
+     * @throws IllegalArgumentException if it is not an HTTP address
+     */
+    public NodeRpc(URI base) {
+        this(base, CALL);
+    }
+
+    /**
+     * @param limit time limit for a call, including the whole answer
+     * @throws IllegalArgumentException if it is not an HTTP address
+     */
+    public NodeRpc(URI base, Duration limit) {
+        boolean known = "http".equals(base.getScheme()) || "https".equals(base.getScheme());
+        boolean reachable = base.getPort() != 0 && base.getPort() <= HIGHEST_PORT;
+        if (!known || base.getHost() == null || !reachable) {
+            throw new IllegalArgumentException("an RPC address is http://HOST:PORT, not " + base);
+        }
+        this.base = base;
+        this.limit = limit;
+    }
+
+    /** A reader of a chain with this address alone. */
+    ChainRpc of(String chainId) {
+        return new ChainRpc(chainId, List.of(base), limit);
+    }
+
+    /**
+     * The present status of a node of this chain.
+     *
+     * @throws IOException also if the node is on another chain
+     */
+    public NodeStatus status(String chainId) throws IOException, InterruptedException {
+        return await(askStatus(chainId));
+    }
+
+    /** Completes within the time limit; {@link #await} returns the result. */
+    CompletableFuture<NodeStatus> askStatus(String chainId) {
+        return ask("/status", answer -> answer.status(chainId));
+    }
+
+    /**
+     * Height of the newest block that the node has.
+     *
+     * @throws IOException also if the node is on another chain or catching up, since its blocks prove nothing then
+     */
+    public long newest(String chainId) throws IOException, InterruptedException {
+        NodeStatus status = status(chainId);
+        if (status.catchingUp()) {
+            throw new IOException("the node is catching up: its blocks are old");
+        }
+        return status.height();
+    }
+
+    /**
+     * The precommits for a block, as far as the node knows them.
+     *
+     * @throws IOException also if the block is of another chain
+     */
+    public Commit commit(String chainId, long height) throws IOException, InterruptedException {
+        return await(ask("/commit?height=" + height, answer -> answer.commit(chainId, height)));
+    }
+
+    /** The validators that could sign this commit. */
+    ValidatorSet validators(Commit commit) throws IOException, InterruptedException {
+        Map<String, Long> powers = new HashMap<>();
+        long total = 1;
+        for (int page = 1; powers.size() < total && page <= MOST_PAGES; page++) {
+            String path = "/validators?height=" + commit.height() + "&per_page=100&page=" + page;
+            total = await(ask(path, answer -> answer)).validators(powers);
+        }
+        ValidatorSet set = new ValidatorSet(commit.height(), powers);
+        if (set.totalPower() <= 0 || powers.size() < total) {
+            throw new IOException("the answer is not the whole set of validators");
+        }
+        if (powers.size() != commit.validatorCount() || !powers.keySet().containsAll(commit.signers())) {
+            throw new IOException("the validators in the answer did not sign block " + commit.height()
+                    + "; does the address lead to nodes of several chains?");
+        }
+        return set;
+    }
+
+    /** @param newest the validators of the chain's newest block */
+    ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
+        ConsensusState state = await(ask("/consensus_state", NodeAnswer::consensusState));
+        if (state.height() < newest.height() || state.height() > newest.height() + NEAR_BLOCKS) {
+            throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
+                    + newest.height());
+        }
+        if (!newest.contains(state.proposer())
+                && newest.powers().keySet().stream()
+                        .allMatch(one -> state.votesOf(one).isEmpty())) {
+            throw new IOException("the consensus state names no validator of the chain");
+        }
+        return state;
+    }
+
+    /** Shows only host and port: some providers put a password into the rest of the address. */
+    @Override
+    public String toString() {
+        return name(base);
+    }
+
+    static String name(URI base) {
+        return base.getPort() < 0 ? base.getHost() : base.getHost() + ":" + base.getPort();
+    }
+
+    private interface Reading<T> {
+        T of(NodeAnswer answer) throws IOException;
+    }
+
+    private <T> CompletableFuture<T> ask(String path, Reading<T> reading) {
+        String root = base.toString().replaceAll("/+$", "");
+        HttpRequest request = HttpRequest.newBuilder(URI.create(root + path)).build();
+        return BoundedCall.sendAsync(SharedClient.HTTP, request, MAX_ANSWER, limit)
+                .handle((response, failure) -> {
+                    try {
+                        if (failure != null) {
+                            throw new IOException(RpcFailure.reason(failure, limit), failure);
+                        }
+                        return reading.of(answer(path, response));
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                });
+    }
+
+    private static NodeAnswer answer(String path, HttpResponse<byte[]> response) throws IOException {
+        try {
+            return NodeAnswer.parse(response.statusCode(), response.body());
+        } catch (IOException e) {
+            throw new IOException(path + " was answered with " + e.getMessage(), e);
+        }
+    }
+
+    static <T> T await(CompletableFuture<T> call) throws IOException, InterruptedException {
+        try {
+            return call.get();
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("an answer of a node could not be read", e.getCause());
+        }
+    }
+
+    /** One client for all chains, created at the first call: each client has a thread, and cannot be closed. */
+    static final class SharedClient {
+        static final Duration CONNECT = Duration.ofSeconds(5);
+
+        /** A proxy in front of the node may speak HTTP/2 alone. */
+        static final HttpClient HTTP = BoundedCall.client()
+                .version(HttpClient.Version.HTTP_2)
+                .connectTimeout(CONNECT)
+                .build();
+
+        private SharedClient() {}
+    }
+}

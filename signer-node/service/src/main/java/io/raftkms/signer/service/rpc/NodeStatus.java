@@ -1,0 +1,14 @@
+package io.raftkms.signer.service.rpc;
+
+import java.time.Instant;
+
+/**
+ * A node's answer to {@code /status}.
+ *
+ * @param height of the newest block; 0 before the first one
+ * @param time in the header of the newest block: the median time of the precommits for the block before it, or with
+ *     proposer-based timestamps the proposer's time
+ * @param earliest height of the oldest block that the node has kept
+ * @param catchingUp whether the node is in block sync or state sync, so that its newest block is old
+ */
+public record NodeStatus(long height, Instant time, long earliest, boolean catchingUp) {}

@@ -1,0 +1,66 @@
+package io.raftkms.signer.service.rpc;
+
+import io.raftkms.signer.io.TooLongException;
+import java.net.ConnectException;
+import java.net.ProtocolException;
+import java.net.UnknownHostException;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpTimeoutException;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/** Says why a call of a node failed. The messages of Java's HTTP client are often empty, or name its own classes. */
+final class RpcFailure {
+    private static final int MOST_CAUSES = 16;
+
+    private RpcFailure() {}
+
+    /** @param limit the call's time limit */
+    static String reason(Throwable failure, Duration limit) {
+        List<Throwable> causes = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(MOST_CAUSES)
+                .toList();
+        for (Throwable cause : causes) {
+            if (cause instanceof WebSocketHandshakeException refused) {
+                return "/websocket was answered with HTTP status "
+                        + refused.getResponse().statusCode();
+            }
+            if (cause instanceof TooLongException) {
+                return cause.getMessage();
+            }
+        }
+        if (has(causes, UnresolvedAddressException.class) || has(causes, UnknownHostException.class)) {
+            return "the host name is unknown";
+        }
+        if (has(causes, HttpConnectTimeoutException.class)) {
+            return "the host does not answer";
+        }
+        if (has(causes, TimeoutException.class) || has(causes, HttpTimeoutException.class)) {
+            return "no complete answer within " + limit.toMillis() + " ms";
+        }
+        if (has(causes, ConnectException.class)) {
+            return "the connection was refused, or the host is unreachable";
+        }
+        if (has(causes, CertificateException.class)) {
+            return "the TLS certificate is expired, is for another host, or is not from a trusted authority";
+        }
+        if (has(causes, SSLException.class)) {
+            return "the TLS handshake failed; does this port speak https?";
+        }
+        if (has(causes, ProtocolException.class)) {
+            return "the answer is not HTTP; is this the node's RPC port?";
+        }
+        return "the connection ended before the answer was complete";
+    }
+
+    private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {
+        return causes.stream().anyMatch(type::isInstance);
+    }
+}

@@ -1,0 +1,109 @@
+package io.raftkms.signer.service.status;
+
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.LackingKey;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.NotReady;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * What a member knows by itself about two questions: whether the cluster is healthy, and whether a vote on each of its
+ * chains would be signed. The second one is that of {@code /readyz}.
+ *
+ * @param configuredKeys keys in this member's configuration; a reload changes them
+ * @param othersHaveMoreKeys whether another live member can sign with more of the enrolled keys
+ * @param joiner this member, if it was created to join a running cluster
+ * @param enrolling the command that enrols a key
+ */
+record MemberReadiness(
+        ClusterMember member,
+        Supplier<List<KeyId>> configuredKeys,
+        BooleanSupplier othersHaveMoreKeys,
+        Optional<MemberSettings.Member> joiner,
+        Function<KeyId, String> enrolling) {
+    /**
+     * @param health why the cluster is not healthy
+     * @param vote why a vote on one of the chains would not be signed
+     */
+    record Faults(Optional<NotReady> health, Optional<NotReady> vote) {}
+
+    /**
+     * @param leader the leader that this member hears
+     * @param members what the members say about themselves, this one included
+     * @param othersAsked whether a member without facts was asked for them
+     */
+    Faults find(
+            Leadership now,
+            Optional<MemberId> leader,
+            MemberFacts own,
+            List<ClusterReport.Member> members,
+            boolean othersAsked) {
+        Optional<NotReady> apart = apart(own, leader);
+        if (apart.isPresent()) {
+            return new Faults(apart, apart);
+        }
+        Optional<NotReady> leaderless = leader.isEmpty()
+                ? Optional.of(NotReady.noLeader(member.self().name(), members, othersAsked))
+                : now.role() == RaftRole.LEADER && !now.ready()
+                        ? Optional.of(new NotReady("the leader is not ready yet", "ask again in a moment"))
+                        : Optional.empty();
+        // A listener or a witness signs nothing; it is ready while it follows a leader.
+        if (member.self().isWitness() || member.group().listeners().contains(member.self())) {
+            return new Faults(leaderless, leaderless);
+        }
+        LedgerState ledger = member.ledger();
+        List<KeyId> configured = configuredKeys.get();
+        // If no other member has the missing key either, this member leads and signs with the keys that it has.
+        boolean worse = othersHaveMoreKeys.getAsBoolean();
+        Optional<Failure> replaced = LackingKey.firstReplaced(ledger, configured);
+        Optional<Failure> lacking = worse ? LackingKey.first(ledger, configured) : replaced;
+        Optional<Failure> needed =
+                replaced.or(() -> worse ? LackingKey.firstInUse(ledger, configured) : Optional.empty());
+        Optional<NotReady> mistyped = NotReady.mistyped(ledger, configured, enrolling);
+        // Another member leads if it can sign with more keys. Otherwise the leader signs no better than this one.
+        Optional<MemberFacts> ofLeader =
+                leader.flatMap(id -> factsOf(id, members)).or(() -> worse ? Optional.empty() : Optional.of(own));
+        return new Faults(
+                needed.map(failure -> mistyped.orElseGet(() -> NotReady.lacking(failure)))
+                        .or(() -> leaderless),
+                mistyped.or(() -> lacking.map(NotReady::lacking))
+                        .or(() -> leaderless)
+                        .or(() -> NotReady.ofKeys(ledger, configured, ofLeader, enrolling)));
+    }
+
+    /** Why this member takes no part in signing, whatever its keys are. */
+    private Optional<NotReady> apart(MemberFacts own, Optional<MemberId> leader) {
+        return Optional.ofNullable(own.drill())
+                .filter(drill -> drill.members().contains(member.self().name()))
+                .map(NotReady::silent)
+                .or(() -> member.waitingFor().map(NotReady::hello))
+                .or(() -> joiner.filter(self -> !isInLog()).map(NotReady::toBeAdded))
+                .or(() -> leader.filter(MemberId::isWitness).map(NotReady::witnessLeads));
+    }
+
+    /** Whether the log names this member. Before the first membership in the log, the configured one counts. */
+    private boolean isInLog() {
+        GroupConfiguration group = member.group();
+        return group.index() >= 0 && group.ids().contains(member.self());
+    }
+
+    private static Optional<MemberFacts> factsOf(MemberId id, List<ClusterReport.Member> members) {
+        return members.stream()
+                .filter(one -> one.name().equals(id.name()))
+                .findFirst()
+                .map(ClusterReport.Member::facts);
+    }
+}

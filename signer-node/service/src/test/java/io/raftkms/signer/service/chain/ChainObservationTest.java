@@ -1,0 +1,308 @@
+package io.raftkms.signer.service.chain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ChainSettings.CommitSettings;
+import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.io.Json;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.rpc.FakeNode;
+import io.raftkms.signer.signing.leader.Requests;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a leader observes of a chain whose block 100 has just appeared, with a block every second. */
+@Timeout(120)
+class ChainObservationTest {
+    private static final String CHAIN = "chain-1";
+    private static final Instant NOW = FakeNode.GENESIS.plusSeconds(100);
+
+    private final FakeMember member = new FakeMember();
+    private final AtomicLong nanos = new AtomicLong();
+    private final KeyId key = new KeyId(CHAIN, new RecordedKey(1).publicKey());
+    private final String address = ConsensusAddress.of(key.publicKey()).hex();
+    private final SignerMetrics metrics = new SignerMetrics();
+    private final List<URI> addresses = new ArrayList<>();
+    private final CommitWatch watch = new CommitWatch(
+            member,
+            () -> List.of(chain(CHAIN, addresses)),
+            metrics,
+            nanos::get,
+            Clock.fixed(NOW, ZoneOffset.UTC),
+            Runnable::run);
+
+    @AutoClose
+    private FakeNode node;
+
+    @AutoClose
+    private FakeNode other;
+
+    @BeforeEach
+    void begin() throws IOException {
+        node = new FakeNode(CHAIN, address);
+        other = new FakeNode(CHAIN, address);
+        node.haltsAfter(100);
+        other.haltsAfter(100);
+        addresses.add(node.uri());
+        member.commit(new Command.Enrol(key, new Enrolment.Floor(HeightRoundStep.endOf(99), Optional.empty())));
+        member.lead(1);
+    }
+
+    @Test
+    void runningChainIsObservedByTheLeaderAlone() throws Exception {
+        node.signedIn(100L, 101L);
+        lookAt(100);
+        sign(103);
+        lookAt(104);
+        nanos.addAndGet(Duration.ofMillis(300).toNanos());
+
+        ChainObservation expected = new ChainObservation(
+                CHAIN, 104L, 300L, false, null, null, List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1)));
+        assertThat(seen()).isEqualTo(expected);
+        assertThat(Json.LENIENT.writeValueAsString(seen()))
+                .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1}");
+        assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
+                .isEqualTo(expected);
+
+        member.follow(FakeMember.B, 2);
+        assertThat(watch.observations()).isEmpty();
+    }
+
+    @Test
+    void haltIsSeenAndEndsWithTheNextBlock() {
+        lookAt(100);
+        watchFor(5);
+        assertThat(seen().halted()).isFalse();
+
+        watchFor(5);
+        assertThat(seen().halted()).isTrue();
+        assertThat(seen().waitsAt()).isEqualTo(101);
+        assertThat(seen().blockAgeMillis()).isEqualTo(10_000);
+
+        lookAt(101);
+        assertThat(seen().halted()).isFalse();
+        assertThat(seen().waitsAt()).isNull();
+    }
+
+    @Test
+    void slowChainIsJudgedByItsOwnInterval() {
+        node.times(100, NOW, Duration.ofSeconds(12));
+        lookAt(100);
+
+        watchFor(55);
+        assertThat(seen().halted()).isFalse();
+        watchFor(5);
+        assertThat(seen().halted()).isTrue();
+    }
+
+    @Test
+    void newLeaderKnowsNothingOfAnOldBlockUntilItHasWatched() {
+        node.times(100, NOW.minusSeconds(3600), Duration.ofSeconds(1));
+        lookAt(100);
+        assertThat(seen().halted()).isNull();
+        assertThat(seen().blockAgeMillis()).isEqualTo(3_600_000);
+        assertThat(own().inValidatorSet()).isTrue();
+
+        watchFor(10);
+        assertThat(seen().halted()).isTrue();
+    }
+
+    @Test
+    void chainThatWaitsForATransactionIsNotHaltedUntilItFailsToDecide() {
+        node.waitsForTransactions();
+        lookAt(100);
+        watchFor(60);
+        assertThat(seen().halted()).isFalse();
+
+        node.haltsAfter(100);
+        watchFor(5);
+        assertThat(seen().halted()).isFalse();
+        watchFor(5);
+        assertThat(seen().halted()).isTrue();
+    }
+
+    @Test
+    void withoutConsensusStateRegularBlocksShowAHalt() {
+        node.fail("/consensus_state");
+        lookAt(100);
+        watchFor(10);
+
+        assertThat(seen().halted()).isTrue();
+    }
+
+    @Test
+    void withoutConsensusStateIrregularBlocksShowNothing() {
+        node.fail("/consensus_state");
+        node.times(height -> NOW.minusSeconds(100 - height + (height < 98 ? 600 : 0)));
+        lookAt(100);
+        watchFor(30);
+
+        assertThat(seen().halted()).isNull();
+    }
+
+    @Test
+    void stuckNodeAmongSeveralIsNoHaltEvenWhenTheOtherFails() {
+        addresses.add(other.uri());
+        for (long height = 100; height <= 104; height++) {
+            other.isAt(height);
+            watchFor(5);
+        }
+        assertThat(seen().height()).isEqualTo(104);
+        assertThat(seen().halted()).isFalse();
+
+        other.fail();
+        watchFor(65);
+        assertThat(seen().halted()).isNull();
+        assertThat(seen().trouble()).contains("behind the chain");
+        assertThat(watch.warnings())
+                .anyMatch(line -> line.contains("chain chain-1: one rpc address cannot be read, node 127.0.0.1:"));
+
+        other.recover();
+        other.isAt(105);
+        await().untilAsserted(() -> {
+            watch.check();
+            assertThat(seen().halted()).isFalse();
+        });
+        assertThat(watch.warnings()).noneMatch(line -> line.contains("node 127.0.0.1"));
+    }
+
+    @Test
+    void onlyNodeIsStuckIfTheClusterSignsOn() {
+        lookAt(100);
+        sign(105);
+        watchFor(10);
+
+        assertThat(seen().halted()).isNull();
+        assertThat(own().inValidatorSet()).isNull();
+        assertThat(watch.warnings()).singleElement().asString().contains("shows no block after 100");
+    }
+
+    @Test
+    void chainThatIsRestartedLowerIsFollowed() {
+        node.isAt(5000);
+        watch.check();
+        lookAt(100);
+        lookAt(101);
+
+        assertThat(seen().height()).isEqualTo(101);
+        assertThat(seen().halted()).isFalse();
+    }
+
+    @Test
+    void nodeThatCatchesUpMakesEverythingUnknown() {
+        lookAt(100);
+        node.catchingUp(true);
+        watchFor(30);
+
+        assertThat(seen().halted()).isNull();
+        assertThat(own().inValidatorSet()).isNull();
+        assertThat(seen().height()).isEqualTo(100);
+        assertThat(seen().trouble()).contains("catching up");
+    }
+
+    @Test
+    void jailedValidatorMissesNothingUntilItIsBack() {
+        node.jailedFrom(104);
+        node.validatorsFrom(112, Map.of(address, 1L, FakeNode.OTHER, 3L));
+        lookAt(100);
+        lookAt(104);
+        assertThat(watch.warnings()).singleElement().asString().contains("4 commits in a row");
+
+        lookAt(112);
+        assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0));
+        assertThat(watch.warnings()).isEmpty();
+        assertThat(metrics.text()).contains("result=\"missing\"} 4");
+
+        lookAt(113);
+        assertThat(own()).isEqualTo(new KeyObservation(address, true, 0.25, 5, 5, 0, 1, 0));
+        assertThat(Collections.frequency(node.asked, "/validators")).isEqualTo(3);
+    }
+
+    @Test
+    void membershipIsUnknownWhileTheSetCannotBeRead() {
+        node.fail("/validators");
+        lookAt(100);
+        lookAt(102);
+
+        assertThat(own()).isEqualTo(new KeyObservation(address, null, null, 2, 2, 0, 2, 0));
+    }
+
+    @Test
+    void nodeThatHangsDelaysNoOtherChain() {
+        other.hang();
+        List<ChainSettings> chains = List.of(chain("a-hangs", List.of(other.uri())), chain(CHAIN, addresses));
+        CommitWatch both = new CommitWatch(member, () -> chains, metrics, System::nanoTime);
+
+        for (long height = 100; height <= 102; height++) {
+            Long newest = height;
+            node.isAt(newest);
+            await().until(() -> {
+                both.check();
+                return both.observations().stream().anyMatch(one -> newest.equals(one.height()));
+            });
+        }
+
+        assertThat(both.observations())
+                .as("the first call of the other chain has not ended yet")
+                .extracting(ChainObservation::chainId)
+                .containsExactly(CHAIN);
+        assertThat(other.asked).hasSize(1);
+    }
+
+    private static ChainSettings chain(String id, List<URI> rpc) {
+        return new ChainSettings(id, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(rpc, false)));
+    }
+
+    private void lookAt(long newest) {
+        node.isAt(newest);
+        watch.check();
+    }
+
+    private void watchFor(int seconds) {
+        for (int passed = 0; passed < seconds; passed += 5) {
+            nanos.addAndGet(Duration.ofSeconds(5).toNanos());
+            watch.check();
+        }
+    }
+
+    private void sign(long height) {
+        CanonicalVote vote =
+                new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, Requests.TIME, CHAIN);
+        member.commit(new Command.Reserve(key, new Reservation(vote.at().orElseThrow(), vote.signBytes())));
+    }
+
+    private ChainObservation seen() {
+        return watch.observations().get(0);
+    }
+
+    private KeyObservation own() {
+        return seen().key(address).orElseThrow();
+    }
+}

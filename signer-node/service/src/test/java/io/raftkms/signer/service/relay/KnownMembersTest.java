@@ -1,0 +1,242 @@
+package io.raftkms.signer.service.relay;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.peer.RelayChannel;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.ManualScheduler;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayKey;
+import io.raftkms.signer.service.report.ToRelay;
+import io.raftkms.signer.signing.leader.RelayTarget;
+import io.raftkms.signer.signing.reason.Reason;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a relay learns from the members' answers. */
+class KnownMembersTest {
+    private static final String NODE = "tcp://127.0.0.1:26658";
+    private static final RelayKey KEY = new RelayKey("chain-1", "11".repeat(32), true, null, null);
+    private static final RelayKey OTHER = new RelayKey("chain-1", "22".repeat(32), true, null, null);
+    private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
+
+    @TempDir
+    private Path home;
+
+    private final ManualScheduler timer = new ManualScheduler();
+    private final AtomicLong now = new AtomicLong();
+    private final Map<String, Channel> channels = new TreeMap<>();
+    private RelayConfiguration configuration;
+    private KnownMembers members;
+
+    @Test
+    void learnsOfAllMembersFromOneAndKnowsThemAtItsNextStart() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 7, THREE, KEY));
+        assertThat(channels).containsOnlyKeys("a", "b", "c");
+
+        answer("b", 1, said(false, 9, List.of("a:1", "b:1", "d:1"), KEY));
+        answer("a", 1, said(true, 7, THREE, KEY));
+        assertThat(channels).containsOnlyKeys("a", "b", "d");
+
+        members.close();
+        start("", "gone:1");
+        assertThat(channels).containsOnlyKeys("a", "b", "d", "gone");
+        assertThat(members.majority()).isEqualTo(2);
+    }
+
+    @Test
+    void damagedListOfMembersCostsOnlyThatList() throws IOException {
+        Files.writeString(home.resolve("members.json"), "{\"members\": [nul");
+
+        start("", "a:1");
+
+        assertThat(channels).containsOnlyKeys("a");
+    }
+
+    @Test
+    void asksTheLeaderFirstThenByDistanceAndSilentMembersLast() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        channels.get("a").asked.completeExceptionally(new ConnectException("Connection refused"));
+        answer("b", 1, said(false, 1, THREE, KEY));
+        answer("c", 1, said(true, 1, THREE, KEY));
+
+        assertThat(order()).containsExactly("c", "b", "a");
+        assertThat(notReady()).isEmpty();
+        assertThat(members.warnings()).containsExactly("no answer from the member at a:1 (connection refused)");
+
+        members.overtaken(members.inOrder(KEY.id()).get(0));
+        assertThat(order()).containsExactly("b", "c", "a");
+    }
+
+    @Test
+    void prefersAMuchNearerMemberOnlyIfThatMayLead() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        for (int i = 0; i < 3; i++) {
+            answer("a", 1, said(false, 1, THREE, KEY));
+            answer("b", 40, said(true, 1, THREE, KEY));
+        }
+        assertThat(order()).startsWith("a", "b");
+
+        answer("a", 1, new ToRelay("a", null, false, true, false, 1, THREE, List.of(KEY)));
+        assertThat(order()).startsWith("b", "a");
+    }
+
+    @Test
+    void showsTheEnrolledKeyAndKeepsItWhileNoMemberAnswers() throws IOException {
+        start("", "a:1", "b:1", "c:1");
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+        answer("b", 1, said(false, 1, THREE, KEY));
+        answer(
+                "a",
+                1,
+                said(
+                        true,
+                        1,
+                        THREE,
+                        new RelayKey("chain-1", OTHER.publicKey(), false, "not enrolled", "not_enrolled")));
+        timer.tick();
+        channels.values().forEach(channel -> channel.asked.completeExceptionally(new IOException("away")));
+
+        assertThat(members.publicKey("chain-1", NODE)).contains(KEY.id().publicKey());
+        assertThat(notReady()).contains("no member answers: a:1 (away); b:1 (away); c:1 (away) [members_unreachable]");
+    }
+
+    @Test
+    void showsNoneOfSeveralKeysUnlessOneIsNamed() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 1, THREE, KEY, OTHER));
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+        assertThat(notReady()).contains("chain chain-1 has 2 keys [several_keys]");
+        assertThat(members.warnings()).singleElement().asString().startsWith("chain chain-1 has 2 keys; set key");
+
+        String address = ConsensusAddress.of(OTHER.id().publicKey()).hex().toLowerCase(Locale.ROOT);
+        start("key = \"" + address + "\"", "a:1");
+        answer("a", 1, said(true, 1, THREE, KEY, OTHER));
+        assertThat(members.publicKey("chain-1", NODE)).contains(OTHER.id().publicKey());
+    }
+
+    @Test
+    void isNotReadyWhenRevokedOrPaused() throws IOException {
+        start("", "a:1");
+        answer("a", 1, ToRelay.refusing("a", "relay r is revoked"));
+        assertThat(notReady()).contains("no member answers: a:1 (relay r is revoked) [members_unreachable]");
+
+        answer("a", 1, said(true, 1, THREE, new RelayKey("chain-1", KEY.publicKey(), true, "it is paused", "paused")));
+        assertThat(notReady()).contains("it is paused [paused]");
+        assertThat(members.whyNoCluster()).isEmpty();
+    }
+
+    @Test
+    void readsWhyAKeyIsStoppedFromTheSentenceOfAnOlderMember() throws IOException {
+        start("", "a:1");
+        answer(
+                "a",
+                1,
+                said(
+                        true,
+                        1,
+                        THREE,
+                        new RelayKey("chain-1", KEY.publicKey(), false, "key of chain chain-1 is sealed", null)));
+
+        assertThat(notReady()).contains("key of chain chain-1 is sealed [sealed]");
+    }
+
+    @Test
+    void saysWhatANewChainIdNeedsWhenTheMembersNoLongerHaveItsChain() throws IOException {
+        start("", "a:1");
+        answer("a", 1, said(true, 1, THREE));
+
+        assertThat(notReady()).contains("no member that answers has a key on chain chain-1 [key_not_configured]");
+        assertThat(members.warnings()).singleElement().asString().contains("relay.toml", "cluster relay renew");
+    }
+
+    private Optional<String> notReady() {
+        return new RelayReadiness(configuration.validators(), members, List::of)
+                .whyNotReady()
+                .map(Reason::toString);
+    }
+
+    private void start(String more, String... configured) throws IOException {
+        Path file = Files.writeString(
+                home.resolve("relay.toml"),
+                "[relay]\nmembers = [\"%s\"]\n[[validator]]\nchain_id = \"chain-1\"\naddr = \"%s\"\n%s"
+                        .formatted(String.join("\", \"", configured), NODE, more));
+        configuration = ((ConfigurationReading.OfRelay) ConfigurationFile.readRelay(file)).configuration();
+        members = new KnownMembers(
+                configuration,
+                new KnownMembers.SavedMembers(home.resolve("members.json"), Runnable::run),
+                address -> channels.compute(address.host(), (host, before) -> new Channel(host)),
+                timer,
+                now::get);
+        members.start(() -> new FromRelay("1", List.of(), List.of()), () -> {});
+        timer.tick();
+    }
+
+    private static ToRelay said(boolean leads, long membership, List<String> voters, RelayKey... keys) {
+        return new ToRelay("any", null, leads, true, true, membership, voters, List.of(keys));
+    }
+
+    /** Lets a member answer its next question, so many milliseconds after it. */
+    private void answer(String member, long millis, ToRelay said) {
+        timer.tick();
+        Channel channel = channels.get(member);
+        now.set(channel.askedNanos + TimeUnit.MILLISECONDS.toNanos(millis));
+        channel.asked.complete(AdminJson.bytes(said));
+    }
+
+    private List<String> order() {
+        List<String> names = new ArrayList<>();
+        for (RelayTarget member : members.inOrder(KEY.id())) {
+            names.add(new String(member.sign(new byte[0], Duration.ZERO).join(), StandardCharsets.UTF_8));
+        }
+        return names;
+    }
+
+    /** Answers a request for a signature with its own name. */
+    private final class Channel implements RelayChannel {
+        private final String host;
+        private CompletableFuture<byte[]> asked;
+        private long askedNanos;
+
+        Channel(String host) {
+            this.host = host;
+        }
+
+        @Override
+        public CompletableFuture<byte[]> sign(byte[] request, Duration deadline) {
+            return CompletableFuture.completedFuture(host.getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public CompletableFuture<byte[]> status(byte[] request, Duration deadline) {
+            askedNanos = now.get();
+            asked = new CompletableFuture<>();
+            return asked;
+        }
+
+        @Override
+        public void close() {
+            channels.remove(host, this);
+        }
+    }
+}

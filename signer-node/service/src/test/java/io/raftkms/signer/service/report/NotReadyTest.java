@@ -1,0 +1,250 @@
+package io.raftkms.signer.service.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.status.ClusterView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The causes in the order in which they are checked. */
+class NotReadyTest {
+    private static final Duration LEADERLESS = Duration.ofMillis(1500);
+    private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
+    private static final KeyId SECOND = new KeyId("chain-1", new RecordedKey(2).publicKey());
+
+    private final FakeMember member = new FakeMember();
+    private List<MemberFacts.Key> keys = List.of(MemberFacts.Key.of(KEY, true));
+    private List<KeyId> configured = List.of(KEY);
+    private boolean othersHaveMoreKeys = true;
+
+    @Test
+    void readyOnAFollowerThatHearsALeader() {
+        enrol(KEY);
+        member.follow(FakeMember.B, 1);
+
+        assertThat(view().notReady()).isEmpty();
+    }
+
+    @Test
+    void readyOnALeaderThatAcceptsCommands() {
+        enrol(KEY);
+        member.lead(1);
+
+        assertThat(view().notReady()).isEmpty();
+    }
+
+    @Test
+    void helloIsWaitedFor() {
+        assertThat(NotReady.hello("c (no answer)").line())
+                .isEqualTo("NOT READY: waiting for hello from c (no answer): start the members that do"
+                        + " not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
+    }
+
+    /** A member that joins lists itself in its configuration; only its log says whether it was added. */
+    @Test
+    void newMemberIsToBeAdded() {
+        MemberSettings.Member joiner = new MemberSettings.Member(FakeMember.SELF, "10.0.0.4", 26670, 26671, true);
+
+        member.logIsEmpty();
+        assertThat(view(Optional.of(joiner)).notReady().orElseThrow().line())
+                .isEqualTo("NOT READY: waiting to be added to the cluster: raftkms cluster add (or replace OLD)"
+                        + " 'a#0a0a0a0a0a0a0a0a=10.0.0.4:26670,26671' --listener -c FILE on a member of it");
+        assertThat(view().notReady().orElseThrow().cause()).startsWith("no leader");
+    }
+
+    @Test
+    void newMemberThatWasAddedIsLikeTheOthers() {
+        MemberSettings.Member joiner = new MemberSettings.Member(FakeMember.SELF, "a", 26670, 26671, false);
+
+        assertThat(view(Optional.of(joiner)).notReady().orElseThrow().cause()).startsWith("no leader");
+    }
+
+    @Test
+    void noLeader() {
+        assertLine(
+                "NOT READY: no leader: a majority of a (a:26670), b (b:26670), c (c:26670) must run and reach each"
+                        + " other: start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)");
+    }
+
+    @Test
+    void leaderThatIsNotHeardAnyMore() {
+        enrol(KEY);
+        member.follow(FakeMember.B, 1);
+        member.heardLeader(LEADERLESS);
+
+        assertThat(view().notReady().orElseThrow().cause()).startsWith("no leader");
+        assertThat(view().leader()).isEmpty();
+    }
+
+    @Test
+    void leaderThatIsNotReady() {
+        member.leadUnready(1);
+
+        assertLine("NOT READY: the leader is not ready yet: ask again in a moment");
+    }
+
+    @Test
+    void noKeyConfigured() {
+        member.lead(1);
+        configured = List.of();
+
+        assertLine("NOT READY: no key is configured: raftkms config check");
+    }
+
+    /** Checked before everything else: otherwise the advice would be to enrol the wrong key. */
+    @Test
+    void anotherKeyThanTheEnrolledOne() {
+        enrol(SECOND);
+
+        NotReady cause = view().notReady().orElseThrow();
+
+        assertThat(cause.line()).startsWith("NOT READY: RK-1205 this member's key of chain chain-1 is ");
+        assertThat(cause.next()).contains("raftkms reload").doesNotContain("state init", "state import");
+    }
+
+    @Test
+    void keyNotEnrolled() {
+        member.lead(1);
+
+        assertLine(
+                "NOT READY: key of chain chain-1 is not enrolled: add the stopped signer's state file to this command, or use state init for a new key: raftkms state import -c FILE"
+                        + " --chain-id chain-1");
+    }
+
+    /** To enrol it on a chain that does not exist would help nobody. */
+    @Test
+    void mistypedChain() {
+        member.lead(1);
+        enrol(KEY);
+        configured = List.of(new KeyId("chian-1", KEY.publicKey()));
+
+        assertLine(
+                "NOT READY: key of chain chian-1 is not enrolled, but on chain chain-1 it is: if chian-1 is mistyped,"
+                        + " correct it in raftkms.toml and run raftkms reload -c FILE; if it is another chain, "
+                        + FirstMarks.IMPORT
+                        + " -c FILE --chain-id chian-1");
+    }
+
+    @Test
+    void keyThatTheHomeTakesOverFromAnotherClusterNamesThatCommand() {
+        member.lead(1);
+        ClusterView view = view(Optional.empty(), key -> "raftkms state recover -c FILE recovery.json");
+
+        assertThat(view.notReady().orElseThrow().line())
+                .isEqualTo(
+                        "NOT READY: key of chain chain-1 is not enrolled: raftkms state recover -c FILE recovery.json");
+    }
+
+    @Test
+    void oneOfTwoKeysNotEnrolled() {
+        member.lead(1);
+        enrol(KEY);
+        configured = List.of(KEY, SECOND);
+
+        assertThat(view().notReady().orElseThrow().cause()).isEqualTo("key of chain chain-1 is not enrolled");
+    }
+
+    @Test
+    void keyThatDoesNotSignOnTheLeader() {
+        member.lead(1);
+        enrol(KEY);
+        keys = List.of(MemberFacts.Key.of(KEY, false));
+
+        assertLine("NOT READY: key of chain chain-1 does not sign on the leader: see its log");
+    }
+
+    @Test
+    void keyThatSignsOnTheLeaderNeedNotSignHere() {
+        member.follow(FakeMember.B, 1);
+        enrol(KEY);
+        keys = List.of(MemberFacts.Key.of(KEY, false));
+        assertThat(view().notReady()).isEmpty();
+
+        othersHaveMoreKeys = false;
+        assertThat(view().notReady()).as("the leader cannot sign either").isPresent();
+    }
+
+    @Test
+    void keyOfTheSameChainThatIsNotConfiguredForSigningDoesNotMatter() {
+        member.lead(1);
+        enrol(KEY);
+        keys = List.of(MemberFacts.Key.of(KEY, true), MemberFacts.Key.of(SECOND, false));
+
+        assertThat(view().notReady()).isEmpty();
+    }
+
+    /** The member leads without the key, since no member has it. */
+    @Test
+    void keyThatNoMemberHasDoesNotMatterUnlessAnotherLiesInItsPlace() {
+        member.lead(1);
+        enrol(KEY);
+        enrol(new KeyId("old-1", new RecordedKey(1).publicKey()));
+        assertThat(view().notReady().orElseThrow().cause()).startsWith("RK-1011 ");
+        othersHaveMoreKeys = false;
+        assertThat(view().notReady()).isEmpty();
+
+        configured = List.of(SECOND);
+
+        assertThat(view().notReady().orElseThrow().cause()).startsWith("RK-1205 ");
+    }
+
+    @Test
+    void keyThatIsNotEnrolledLeavesTheClusterHealthy() {
+        member.lead(1);
+
+        assertThat(view().recent().health().healthy()).isTrue();
+    }
+
+    /** The chain was enrolled on another member a moment before this member got its table. */
+    @Test
+    void lackingKeyIsAFaultOfTheMemberOnceItHasSigned() {
+        KeyId prepared = new KeyId("new-1", new RecordedKey(2).publicKey());
+        member.lead(1);
+        enrol(KEY);
+        enrol(prepared);
+        assertThat(view().recent().health().healthy()).isTrue();
+
+        member.commit(new Command.Raise(prepared, new Enrolment.Floor(HeightRoundStep.endOf(9), Optional.empty())));
+
+        assertThat(view().recent().health().cause()).startsWith("RK-1011 ");
+    }
+
+    private void assertLine(String line) {
+        assertThat(view().notReady().orElseThrow().line()).isEqualTo(line);
+    }
+
+    private void enrol(KeyId key) {
+        member.commit(new Command.Enrol(key, new Enrolment.NewChain(1)));
+    }
+
+    private ClusterView view() {
+        return view(Optional.empty());
+    }
+
+    private ClusterView view(Optional<MemberSettings.Member> joiner) {
+        return view(joiner, FirstMarks.ANY::command);
+    }
+
+    private ClusterView view(Optional<MemberSettings.Member> joiner, Function<KeyId, String> enrolling) {
+        return new ClusterView(
+                member,
+                "cluster",
+                () -> new MemberFacts("1", List.of(), keys),
+                () -> configured,
+                () -> othersHaveMoreKeys,
+                LEADERLESS,
+                joiner,
+                enrolling);
+    }
+}

@@ -1,0 +1,18 @@
+package io.raftkms.signer.signing.keys;
+
+import com.google.protobuf.ByteString;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/** Makes a signature together with other members. */
+@FunctionalInterface
+public interface Cosigning {
+    /** For commands, which read a share but have no other members to ask. */
+    Cosigning NONE = (own, bytes, deadline, verifies) ->
+            CompletableFuture.failedFuture(new KeyUnusableException("a share signs only in a running member"));
+
+    /** As {@link ConsensusKey#sign(ByteString, Duration, Predicate)}. */
+    CompletableFuture<ByteString> sign(
+            ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies);
+}

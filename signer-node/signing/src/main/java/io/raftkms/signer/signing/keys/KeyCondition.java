@@ -1,0 +1,8 @@
+package io.raftkms.signer.signing.keys;
+
+/** What is known about a key. */
+public enum KeyCondition {
+    UNTESTED,
+    USABLE,
+    UNUSABLE
+}

@@ -1,0 +1,118 @@
+package io.raftkms.signer.signing.keys;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.Passphrase;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.files.ShareLock;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile.KeyOpener;
+import java.io.Console;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * Finds the passphrase of an encrypted key file and opens the key with it. The passphrase is in the configured file,
+ * else in the systemd credential {@code NAME-OF-THE-KEY-FILE.pass}, else somebody types it.
+ */
+public final class Passphrases implements KeyOpener, ShareUnlocker {
+
+    private final SecretFile secrets;
+    private final PassphrasePrompt prompt;
+
+    public Passphrases(SecretFile secrets, PassphrasePrompt prompt) {
+        this.secrets = secrets;
+        this.prompt = prompt;
+    }
+
+    public static Passphrases stored(SecretFile secrets) {
+        return new Passphrases(secrets, question -> Optional.empty());
+    }
+
+    /** Passphrases of this process, which are asked for on the terminal if no file has them. */
+    public static Passphrases storedOrTyped(SecretFile secrets) {
+        return new Passphrases(secrets, Passphrases::askOnTerminal);
+    }
+
+    /** Asks on the terminal of this process, without showing what is typed; empty if there is no terminal. */
+    public static Optional<Passphrase> askOnTerminal(String question) {
+        Console console = System.console();
+        char[] typed = console == null ? null : console.readPassword("%s: ", question);
+        return typed == null ? Optional.empty() : Passphrase.ofTyped(typed);
+    }
+
+    @Override
+    public SecretSeed open(Path file, EncryptedKeyFile key, Optional<Path> passphraseFile) throws KeyFaultException {
+        Optional<Path> stored = passphraseFile.or(() -> secrets.credential(credentialOf(file)));
+        if (stored.isEmpty()) {
+            return open(file, key, typed(file));
+        }
+        try {
+            return open(file, key, read(stored.get()));
+        } catch (KeyFaultException e) {
+            if (e.fault() != MessageCode.KEY_PASSPHRASE_WRONG) {
+                throw e;
+            }
+            return openAsOpenSsl(file, key, stored.get()).orElseThrow(() -> e);
+        }
+    }
+
+    /** OpenSSL takes the carriage return of a file for a part of the passphrase, as older versions of raftkms did. */
+    private Optional<SecretSeed> openAsOpenSsl(Path file, EncryptedKeyFile key, Path passphraseFile) {
+        try {
+            return Optional.of(
+                    open(file, key, secrets.readEveryByte(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile)));
+        } catch (KeyFaultException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** @param passphrase is destroyed */
+    private static SecretSeed open(Path file, EncryptedKeyFile key, Passphrase passphrase) throws KeyFaultException {
+        try (passphrase) {
+            return key.open(passphrase);
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(file, e);
+        }
+    }
+
+    @Override
+    public ShareLock unlock(Path file, ShareFile content, Optional<Path> passphraseFile) throws KeyFaultException {
+        Optional<Path> stored = passphraseFile.or(() -> secrets.credential(credentialOf(file)));
+        try (Passphrase passphrase = stored.isPresent() ? read(stored.get()) : typed(file)) {
+            ShareLock lock = new ShareLock(passphrase, content.salt().orElseThrow());
+            content.shares(Optional.of(lock));
+            return lock;
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(file, e);
+        }
+    }
+
+    private static String credentialOf(Path keyFile) {
+        return keyFile.getFileName() + ".pass";
+    }
+
+    private Passphrase typed(Path file) throws KeyFaultException {
+        return prompt.ask("Passphrase of " + file)
+                .orElseThrow(() -> new KeyFaultException(
+                        MessageCode.KEY_PASSPHRASE_MISSING,
+                        file + " is encrypted, and there is neither a passphrase_file nor a systemd credential "
+                                + credentialOf(file) + ", nor was a passphrase typed"));
+    }
+
+    /**
+     * Reads a passphrase file, to which only this process may have access.
+     *
+     * @return the passphrase, which the caller destroys
+     */
+    public Passphrase read(Path passphraseFile) throws KeyFaultException {
+        secrets.requirePrivate(passphraseFile);
+        try {
+            return secrets.readUnchecked(passphraseFile, FileKind.PASSPHRASE, Passphrase::ofFile);
+        } catch (KeyFaultException e) {
+            throw new KeyFaultException(MessageCode.KEY_PASSPHRASE_MISSING, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package io.raftkms.signer.signing.keys;
+
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.storage.FileOwner;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.Passphrase;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Files that contain secrets: checks who has access, reads only up to a limit, and creates files without overwriting.
+ */
+public final class SecretFile {
+    private static final int OTHERS = 0007;
+    private static final int GROUP = 0070;
+    private static final int PERMISSION_BITS = 07777;
+    /** Where the credentials of all services are, as commands see them that somebody runs beside a service. */
+    private static final Path ALL_CREDENTIALS = Path.of("/run/credentials");
+
+    private final ProcessGroups groups;
+    private final Optional<Path> credentials;
+
+    /** Files as this process may read them. */
+    public static SecretFile ofThisProcess() {
+        return new SecretFile(ProcessGroups.ofThisProcess());
+    }
+
+    /**
+     * With the credentials that systemd gave this process.
+     *
+     * @param groups the groups of this process
+     */
+    public SecretFile(ProcessGroups groups) {
+        this(groups, Optional.ofNullable(System.getenv("CREDENTIALS_DIRECTORY")).map(Path::of));
+    }
+
+    SecretFile(ProcessGroups groups, Optional<Path> credentials) {
+        this.groups = groups;
+        this.credentials = credentials;
+    }
+
+    /** The systemd credential of this name, if this process has one. */
+    Optional<Path> credential(String name) {
+        return credentials.map(directory -> directory.resolve(name)).filter(Files::exists);
+    }
+
+    /** Reads a file to which only this process may have access. */
+    public <T> T read(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
+        requirePrivate(file);
+        return readUnchecked(file, kind, format);
+    }
+
+    /**
+     * Reads the password, token or PIN of a device, which the caller destroys.
+     *
+     * @throws KeyUnusableException if it cannot be read, or if others can read it
+     */
+    public Passphrase readForDevice(Path file) throws KeyUnusableException {
+        return readForDevice(file, FileKind.PASSPHRASE, Passphrase::ofFile);
+    }
+
+    /** Reads a secret of several lines, which the caller wipes; else as {@link #readForDevice(Path)}. */
+    public byte[] readForDevice(Path file, FileKind kind) throws KeyUnusableException {
+        return readForDevice(file, kind, byte[]::clone);
+    }
+
+    private <T> T readForDevice(Path file, FileKind kind, SecretFormat<T> format) throws KeyUnusableException {
+        try {
+            return read(file, kind, format);
+        } catch (KeyFaultException e) {
+            throw new KeyUnusableException(e.getMessage(), e);
+        }
+    }
+
+    /** Checks that only this process has access to a file, if the file exists. For files that other code reads. */
+    public void requirePrivate(Path file) throws KeyFaultException {
+        Optional<String> exposure = Files.isRegularFile(file) ? accessProblem(file) : Optional.empty();
+        if (exposure.isPresent()) {
+            throw new KeyFaultException(MessageCode.KEY_PERMISSIONS, exposure.get());
+        }
+    }
+
+    /** As {@link #read}, but does not check who else has access. For a file that a private one is about to replace. */
+    public <T> T readUnchecked(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
+        byte[] content = content(file, kind);
+        byte[] plain = SavedText.plain(content);
+        Arrays.fill(content, (byte) 0);
+        return parsed(file, plain, format);
+    }
+
+    /** As {@link #read}, but with every byte that the file has, also those that no editor shows. */
+    <T> T readEveryByte(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
+        requirePrivate(file);
+        return parsed(file, content(file, kind), format);
+    }
+
+    private static <T> T parsed(Path file, byte[] content, SecretFormat<T> format) throws KeyFaultException {
+        try {
+            return format.parse(content);
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(file, e);
+        } finally {
+            Arrays.fill(content, (byte) 0);
+        }
+    }
+
+    /**
+     * Says who else has access to the file, as a sentence with the remedy; empty if nobody has. Access by the file's
+     * group is accepted if this process is in that group. Links are followed, since only the file with the secret
+     * counts.
+     */
+    public Optional<String> accessProblem(Path file) throws KeyFaultException {
+        requireRegular(file);
+        int mode;
+        int group;
+        try {
+            if (isCredential(file.toRealPath())) {
+                return Optional.empty();
+            }
+            Map<String, Object> attributes = Files.readAttributes(file, "unix:mode,gid");
+            mode = (Integer) attributes.get("mode") & PERMISSION_BITS;
+            group = (Integer) attributes.get("gid");
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        } catch (UnsupportedOperationException e) {
+            return Optional.of(file + " is on a file system without owners and modes; move it to one that has them");
+        }
+        String octal = String.format(Locale.ROOT, "%s has mode %04o", file, mode);
+        if ((mode & OTHERS) != 0) {
+            return Optional.of(octal + ", open to every user of this machine; run: chmod 600 " + file);
+        }
+        if ((mode & GROUP) != 0 && !groups.contains(group)) {
+            return Optional.of(octal + ", open to group " + group
+                    + ", of which this process is no member; run: chmod 600 " + file);
+        }
+        return Optional.empty();
+    }
+
+    /** systemd lets only the service in. It may do so by an access list, which looks like access for a group. */
+    private boolean isCredential(Path real) throws IOException {
+        return real.startsWith(ALL_CREDENTIALS)
+                || credentials.isPresent()
+                        && Files.exists(credentials.get())
+                        && real.startsWith(credentials.get().toRealPath());
+    }
+
+    /**
+     * Writes a new file with mode 0600; the file and its directory entry are durable afterwards.
+     *
+     * @param content still belongs to the caller, who must wipe it
+     */
+    public void create(Path file, byte[] content) throws KeyFaultException {
+        Path target = file.toAbsolutePath();
+        try (FileChannel channel = FileChannel.open(
+                target,
+                Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+            FileOwner.copyFromDirectory(target);
+            writeWhole(channel, target, content);
+        } catch (FileAlreadyExistsException e) {
+            throw new KeyFaultException(
+                    MessageCode.FILE_EXISTS, file + " already exists, and a key is never overwritten");
+        } catch (IOException | UnsupportedOperationException e) {
+            throw notWritten(file, e);
+        }
+        try {
+            DurableFiles.forceDirectory(target.getParent());
+        } catch (IOException e) {
+            throw notWritten(file, e);
+        }
+    }
+
+    /** Removes the file after a failed write: a partly written key would later look like a damaged one. */
+    private static void writeWhole(FileChannel channel, Path target, byte[] content) throws IOException {
+        try {
+            ByteBuffer buffer = ByteBuffer.wrap(content);
+            while (buffer.hasRemaining()) {
+                channel.write(buffer);
+            }
+            channel.force(true);
+        } catch (IOException e) {
+            Files.deleteIfExists(target);
+            throw e;
+        }
+    }
+
+    private static byte[] content(Path file, FileKind kind) throws KeyFaultException {
+        requireRegular(file);
+        // One byte more than the limit is enough to see that the file is too large.
+        byte[] buffer = new byte[kind.maxBytes() + 1];
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            ByteBuffer target = ByteBuffer.wrap(buffer);
+            int read = 0;
+            while (read >= 0 && target.hasRemaining()) {
+                read = channel.read(target);
+            }
+            if (!target.hasRemaining()) {
+                throw new KeyFaultException(
+                        MessageCode.KEY_DAMAGED,
+                        file + " has more than " + kind.maxBytes() + " bytes, too many for a " + kind);
+            }
+            return Arrays.copyOf(buffer, target.position());
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        } finally {
+            Arrays.fill(buffer, (byte) 0);
+        }
+    }
+
+    private static void requireRegular(Path file) throws KeyFaultException {
+        if (Files.notExists(file)) {
+            throw new KeyFaultException(MessageCode.KEY_MISSING, file + " does not exist");
+        }
+        if (Files.isDirectory(file)) {
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " is a directory, not a file");
+        }
+        if (!Files.isRegularFile(file)) {
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " is not a readable regular file");
+        }
+    }
+
+    private static KeyFaultException unreadable(Path file, IOException e) {
+        if (e instanceof NoSuchFileException) {
+            return new KeyFaultException(MessageCode.KEY_MISSING, file + " does not exist");
+        }
+        return new KeyFaultException(MessageCode.FILE_UNREADABLE, file + " cannot be read: " + reason(e));
+    }
+
+    private static KeyFaultException notWritten(Path file, Exception e) {
+        return new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, file + " cannot be written: " + reason(e));
+    }
+
+    private static String reason(Exception e) {
+        if (e instanceof AccessDeniedException) {
+            return "permission denied";
+        }
+        if (e instanceof NoSuchFileException) {
+            return "its directory does not exist";
+        }
+        return e.getMessage();
+    }
+
+    /**
+     * Text as editors and shells save it. Under Windows, lines end with a carriage return, and a file can begin with a
+     * byte-order mark or be in UTF-16. No editor shows any of this, but a token that gets such a PIN counts a wrong try.
+     */
+    static final class SavedText {
+        private static final byte[] UTF_8_MARK = {(byte) 0xef, (byte) 0xbb, (byte) 0xbf};
+        private static final byte[] UTF_16LE_MARK = {(byte) 0xff, (byte) 0xfe};
+        private static final byte[] UTF_16BE_MARK = {(byte) 0xfe, (byte) 0xff};
+
+        private SavedText() {}
+
+        /**
+         * The same text in UTF-8, without a mark, and with a line feed alone at the end of a line.
+         *
+         * @param content stays the caller's, who wipes it
+         * @return a new array, which the caller wipes, too
+         */
+        static byte[] plain(byte[] content) {
+            byte[] utf8 = utf8(content);
+            byte[] plain = new byte[utf8.length];
+            int length = 0;
+            for (int i = 0; i < utf8.length; i++) {
+                boolean endsLine = utf8[i] == '\r' && (i + 1 == utf8.length || utf8[i + 1] == '\n');
+                if (!endsLine) {
+                    plain[length++] = utf8[i];
+                }
+            }
+            Arrays.fill(utf8, (byte) 0);
+            byte[] whole = Arrays.copyOf(plain, length);
+            Arrays.fill(plain, (byte) 0);
+            return whole;
+        }
+
+        private static byte[] utf8(byte[] content) {
+            if (beginsWith(content, UTF_8_MARK)) {
+                return Arrays.copyOfRange(content, UTF_8_MARK.length, content.length);
+            }
+            if (beginsWith(content, UTF_16LE_MARK)) {
+                return ofUtf16(content, StandardCharsets.UTF_16LE);
+            }
+            return beginsWith(content, UTF_16BE_MARK) ? ofUtf16(content, StandardCharsets.UTF_16BE) : content.clone();
+        }
+
+        private static boolean beginsWith(byte[] content, byte[] mark) {
+            return content.length >= mark.length && Arrays.equals(content, 0, mark.length, mark, 0, mark.length);
+        }
+
+        /** Text that is not in this encoding stays as it is: whoever parses it says what is wrong. */
+        private static byte[] ofUtf16(byte[] content, Charset encoding) {
+            ByteBuffer text = ByteBuffer.wrap(content, UTF_16LE_MARK.length, content.length - UTF_16LE_MARK.length);
+            CharBuffer characters;
+            try {
+                characters = encoding.newDecoder().decode(text);
+            } catch (CharacterCodingException e) {
+                return content.clone();
+            }
+            ByteBuffer encoded = StandardCharsets.UTF_8.encode(characters);
+            byte[] utf8 = new byte[encoded.remaining()];
+            encoded.get(utf8);
+            Arrays.fill(encoded.array(), (byte) 0);
+            Arrays.fill(characters.array(), '\0');
+            return utf8;
+        }
+    }
+}

@@ -1,0 +1,326 @@
+package io.raftkms.signer.signing.keys;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.SignatureVerifier;
+import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.keys.ConsensusKey.BadSignatureException;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * A consensus key as members use it. A signature leaves only after it has verified under the public key (promise S6): a
+ * wrong signature is worse than none, since it can reveal the private key.
+ *
+ * <p>It also knows whether the key can sign, and since when, by its self-test and by every signature. What follows is
+ * decided elsewhere: moving leadership after a second or one bad signature, or staying out of elections. Safe for several
+ * threads.
+ */
+public final class VerifiedKey implements AutoCloseable {
+    /**
+     * The text that the self-test signs. Read as a length prefix, its first byte announces more bytes than follow. So
+     * it does not decode as a canonical vote, proposal or extension, and nobody can use a signature over it.
+     */
+    public static final ByteString SELF_TEST =
+            ByteString.copyFromUtf8("raftkms self-test: this key can sign, and this text means nothing");
+
+    /**
+     * If a key misses a shorter deadline than this, it does not count as unusable: the time was used up before the key
+     * was asked.
+     */
+    static final Duration FAIR_DEADLINE = Duration.ofMillis(500);
+
+    /** The prevote and the precommit of one round. */
+    private static final int MOST_AHEAD = 2;
+
+    private static final int PATIENCE = 30;
+    /** That makes 5,760 calls a day, instead of the 170,000 of two in a second. */
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(15);
+
+    /** Long enough for another member to take over. */
+    private static final Duration DISTRUST = Duration.ofSeconds(10);
+
+    /**
+     * The facts at one moment.
+     *
+     * @param condition according to the latest outcome
+     * @param lasting how long this condition has lasted
+     * @param cause why the key is unusable, else empty
+     * @param badSignatures number of signatures since the start that did not verify; later good signatures do not reset
+     *     it
+     */
+    public record Report(KeyCondition condition, Duration lasting, String cause, long badSignatures) {}
+
+    private final ConsensusKey key;
+    private final ConsensusPublicKey enrolled;
+    private final SignatureVerifier verifier;
+    private final LongSupplier nanoTime;
+    /** Verified signatures that nobody has asked for yet, by what they sign; the oldest first. */
+    private final Map<ByteString, ByteString> ahead = new LinkedHashMap<>();
+
+    private volatile PhaseTimes times = PhaseTimes.NONE;
+    private volatile Optional<String> refusal = Optional.empty();
+    private KeyCondition condition = KeyCondition.UNTESTED;
+    private long sinceNanos;
+    private long lastNanos;
+    private String cause = "";
+    private long badSignatures;
+    private boolean closed;
+
+    /**
+     * @param key the key that signs; closing this object also closes it
+     * @param enrolled the public key that nodes and other validators know; if the private key does not fit it, every
+     *     signature fails
+     */
+    public VerifiedKey(ConsensusKey key, ConsensusPublicKey enrolled) {
+        this(key, enrolled, System::nanoTime);
+    }
+
+    /** @param nanoTime as {@link System#nanoTime} */
+    public VerifiedKey(ConsensusKey key, ConsensusPublicKey enrolled, LongSupplier nanoTime) {
+        this.key = key;
+        this.enrolled = enrolled;
+        this.verifier = SignatureVerifier.of(enrolled);
+        this.nanoTime = nanoTime;
+        this.sinceNanos = nanoTime.getAsLong();
+        this.lastNanos = sinceNanos;
+    }
+
+    /** From now on, reports how long signing and verifying take. */
+    public void measuredBy(PhaseTimes listener) {
+        times = listener;
+    }
+
+    public ConsensusPublicKey publicKey() {
+        return enrolled;
+    }
+
+    public KeyTraits traits() {
+        return key.traits();
+    }
+
+    /** This member's share, if the key is a threshold key. */
+    public Optional<ShareKeyFile> share() {
+        return key instanceof ThresholdKey shared ? Optional.of(shared.file()) : Optional.empty();
+    }
+
+    /** Makes the key unusable for this reason; or, without one, lets it sign again. */
+    public void refuse(Optional<String> why) {
+        refusal = why;
+        why.ifPresent(reason -> note(new KeyUnusableException(reason), nanoTime.getAsLong()));
+    }
+
+    /**
+     * Computes and verifies a signature now, and keeps it for a later {@link #sign} of the same bytes. Does nothing unless
+     * the whole key is in this process: only then does the signature stay in memory that holds the key anyway. A device or
+     * another member would see it, and a Ledger would refuse every other vote at that position.
+     */
+    public void signAhead(ByteString bytes) {
+        if (traits().equals(KeyTraits.IN_MEMORY)) {
+            CompletableFuture<Void> unused =
+                    sign(bytes, traits().deadline()).thenAccept(signature -> keepAhead(bytes, signature));
+        }
+    }
+
+    private synchronized void keepAhead(ByteString bytes, ByteString signature) {
+        if (!closed) {
+            ahead.put(bytes, signature);
+        }
+        if (ahead.size() > MOST_AHEAD) {
+            ahead.remove(ahead.keySet().iterator().next());
+        }
+    }
+
+    /** Also forgets the older signatures: the node has passed them. */
+    private synchronized Optional<ByteString> takeAhead(ByteString bytes) {
+        List<ByteString> signed = List.copyOf(ahead.keySet());
+        int found = signed.indexOf(bytes);
+        if (found < 0) {
+            return Optional.empty();
+        }
+        signed.subList(0, found).forEach(ahead::remove);
+        return Optional.of(ahead.remove(bytes));
+    }
+
+    /**
+     * As {@link ConsensusKey#sign}. The signature is verified on the thread of the key, and the outcome is noted before
+     * the caller gets it.
+     */
+    public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
+        Optional<ByteString> ready = refusal.isEmpty() ? takeAhead(bytes) : Optional.empty();
+        if (ready.isPresent()) {
+            return CompletableFuture.completedFuture(ready.get());
+        }
+        long asked = nanoTime.getAsLong();
+        Verification verifies = new Verification(bytes);
+        CompletableFuture<ByteString> released = new CompletableFuture<>();
+        CompletableFuture<ByteString> signing = refusal.map(
+                        why -> CompletableFuture.<ByteString>failedFuture(new KeyUnusableException(why)))
+                .orElseGet(() -> key.sign(bytes, deadline, verifies));
+        CompletableFuture<ByteString> unused = signing.whenComplete((signature, failure) -> {
+            Throwable fault = failure == null ? fault(verifies, signature, asked) : failure;
+            boolean tooShortToTell = fault instanceof TimeoutException && deadline.compareTo(FAIR_DEADLINE) < 0;
+            // Some devices show only then how much they sign.
+            boolean tooLong = fault != null
+                    && !(fault instanceof BadSignatureException)
+                    && bytes.size() > traits().largestMessage();
+            if (!tooShortToTell && !tooLong) {
+                note(fault, asked);
+            }
+            if (fault == null) {
+                released.complete(signature);
+            } else {
+                released.completeExceptionally(fault);
+            }
+        });
+        return released;
+    }
+
+    /** Verifies signatures of one message, and remembers the one that has passed. */
+    private final class Verification implements Predicate<ByteString> {
+        private final ByteString bytes;
+        private volatile ByteString passed;
+
+        Verification(ByteString bytes) {
+            this.bytes = bytes;
+        }
+
+        @Override
+        public boolean test(ByteString signature) {
+            boolean valid = signature.equals(passed) || verifier.verifies(bytes, signature);
+            if (valid) {
+                passed = signature;
+            }
+            return valid;
+        }
+    }
+
+    /** Why a signature must not leave; null if it verifies. */
+    private Throwable fault(Verification verifies, ByteString signature, long asked) {
+        long signed = nanoTime.getAsLong();
+        try {
+            times.took(SigningPhase.SIGN, signed - asked);
+            if (!verifies.test(signature)) {
+                return new BadSignatureException(enrolled);
+            }
+            times.took(SigningPhase.VERIFY, nanoTime.getAsLong() - signed);
+            return null;
+        } catch (RuntimeException e) {
+            // An unverified signature is never released, but the waiting caller must learn of the failure.
+            return new KeyUnusableException("a signature could not be verified", e);
+        }
+    }
+
+    /**
+     * Signs {@link #SELF_TEST}, or asks a key that signs no text for a sign of life. The future never fails: the report
+     * describes a failure.
+     */
+    public CompletableFuture<Report> selfTest(Duration deadline) {
+        if (!traits().signsText()) {
+            long begun = nanoTime.getAsLong();
+            return key.checkReachable(deadline).handle((reached, failure) -> {
+                if (failure == null) {
+                    trust();
+                } else {
+                    note(failure, begun);
+                }
+                return report();
+            });
+        }
+        return sign(SELF_TEST, deadline).handle((signature, failure) -> report());
+    }
+
+    /**
+     * Only a vote shows whether such a key signs, so it counts as usable while its device answers, until a vote fails,
+     * and after a while again.
+     */
+    private synchronized void trust() {
+        long now = nanoTime.getAsLong();
+        lastNanos = now;
+        boolean failedLately = condition == KeyCondition.UNUSABLE && now - sinceNanos < DISTRUST.toNanos();
+        if (condition != KeyCondition.USABLE && !failedLately) {
+            condition = KeyCondition.USABLE;
+            sinceNanos = now;
+            cause = "";
+        }
+    }
+
+    /** The present state of the key. */
+    public synchronized Report report() {
+        return new Report(condition, Duration.ofNanos(nanoTime.getAsLong() - sinceNanos), cause, badSignatures);
+    }
+
+    /**
+     * Why the key should not be used, and what to do; empty if it works.
+     *
+     * @param patience how long a key that does not sign may still recover by itself
+     */
+    public Optional<String> trouble(Duration patience) {
+        Report now = report();
+        if (now.badSignatures() > 0) {
+            return Optional.of("one of its signatures did not verify, and was not released. The key is in "
+                    + traits().place() + ": see whether it is still the right one there, then run raftkms reload on"
+                    + " this member");
+        }
+        return now.condition() == KeyCondition.UNUSABLE && now.lasting().compareTo(patience) >= 0
+                ? Optional.of(now.cause())
+                : Optional.empty();
+    }
+
+    /**
+     * Whether the key should sign its self-test now, because it does not work, or was idle for long. The longer it does
+     * not work, the less often it is tried: calls cost money, and fill the logs of devices. But a validator may miss votes
+     * until the next test, so the tests prolong an outage by no more than a {@value #PATIENCE}th, and by a few seconds.
+     */
+    public synchronized boolean isTestDue() {
+        long now = nanoTime.getAsLong();
+        long idle = now - lastNanos;
+        long most = traits().testEvery().toNanos();
+        return switch (condition) {
+            case UNTESTED -> true;
+            case USABLE -> most > 0 && idle >= most;
+            case UNUSABLE -> idle >= Math.min(Math.min(most, LONGEST_PAUSE.toNanos()), (now - sinceNanos) / PATIENCE);
+        };
+    }
+
+    /** @param begun when the signature was asked for: a key that misses a deadline has been unusable since then */
+    private synchronized void note(Throwable failure, long begun) {
+        KeyCondition now = failure == null ? KeyCondition.USABLE : KeyCondition.UNUSABLE;
+        lastNanos = nanoTime.getAsLong();
+        if (now != condition) {
+            condition = now;
+            sinceNanos = failure == null ? lastNanos : begun;
+        }
+        cause = failure == null ? "" : text(failure);
+        if (failure instanceof BadSignatureException) {
+            badSignatures++;
+        }
+    }
+
+    private static String text(Throwable failure) {
+        return failure.getMessage() == null ? "no signature in time" : failure.getMessage();
+    }
+
+    @Override
+    public void close() {
+        key.close();
+        synchronized (this) {
+            closed = true;
+            ahead.clear();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "VerifiedKey[" + key + "]";
+    }
+}

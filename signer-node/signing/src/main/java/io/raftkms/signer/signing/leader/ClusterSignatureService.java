@@ -1,0 +1,308 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.consensus.Leadership;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.RaftRole;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.peer.PeerCallException;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Gets the signatures for this member's links: from this member if it leads, else from the leader. An ordinary request
+ * needs no scheduler: it goes to the leader and comes back on the threads of the calls. The scheduler only takes care of
+ * requests that have to wait.
+ */
+public final class ClusterSignatureService implements SignatureService {
+    /**
+     * How often requests are checked that wait for a leader, or for the next attempt after a failed one. Every change
+     * of leadership also triggers a check.
+     */
+    private static final long CHECK_MILLIS = 20;
+
+    /** How often requests that wait for an answer are checked against their time limit. */
+    private static final long PATIENT_CHECK_MILLIS = 250;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterSignatureService.class);
+
+    private final ClusterMember member;
+    private final LeaderSigning leaderSigning;
+    private final BiFunction<String, String, Optional<ConsensusPublicKey>> keyOfLink;
+    private final HoldLimits limits;
+    private final ScheduledExecutorService scheduler;
+    private final PhaseTimes times;
+    private final Set<HeldRequest> held = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean checkScheduled = new AtomicBoolean();
+    private final AtomicBoolean patientCheckScheduled = new AtomicBoolean();
+    private final ReceivedSignatures received = new ReceivedSignatures();
+
+    /**
+     * How long a request is held while there is no answer.
+     *
+     * @param hold time since receipt; less than the validator node's own read deadline of 5 s
+     * @param leaderless the hold ends earlier once no leader was heard for this time: 1.5 s, or more if elections may
+     *     take long
+     * @param nanoTime a monotonic clock
+     */
+    public record HoldLimits(Duration hold, Duration leaderless, LongSupplier nanoTime) {
+        /** Ends one whole second before the node's read deadline of 5 s, which leaves time for the node's retry. */
+        public static final Duration HOLD = Duration.ofSeconds(4);
+    }
+
+    /**
+     * @param keyOfLink returns the public key for a chain and validator node, from memory
+     * @param scheduler checks waiting requests; not shut down here
+     * @param times receives how long calls to the leader take
+     */
+    public ClusterSignatureService(
+            ClusterMember member,
+            LeaderSigning leaderSigning,
+            BiFunction<String, String, Optional<ConsensusPublicKey>> keyOfLink,
+            HoldLimits limits,
+            ScheduledExecutorService scheduler,
+            PhaseTimes times) {
+        this.member = member;
+        this.leaderSigning = leaderSigning;
+        this.keyOfLink = keyOfLink;
+        this.limits = limits;
+        this.scheduler = scheduler;
+        this.times = times;
+        member.onLeadership(change -> checkSoon());
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        return keyOfLink.apply(chainId, validator);
+    }
+
+    @Override
+    public CompletableFuture<SignatureResult> sign(
+            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
+        HeldRequest one = new HeldRequest(LeaderRequest.of(key, validator, connection, request), receivedNanos);
+        held.add(one);
+        one.result.whenComplete((result, failure) -> held.remove(one));
+        one.check();
+        checkLater();
+        return one.result;
+    }
+
+    /**
+     * One request while it is held. It asks the leader, and asks again with the same bytes after every failed attempt
+     * and every change of leader, until one of these ends it.
+     *
+     * <table>
+     * <caption>What ends a held request</caption>
+     * <tr><td>any attempt was signed or refused; a committed decision stays valid</td><td>that answer</td></tr>
+     * <tr><td>the hold time since receipt is over</td><td>{@link Unanswered}</td></tr>
+     * <tr><td>no leader was heard for the leaderless limit</td><td>{@link Unanswered}</td></tr>
+     * </table>
+     */
+    private final class HeldRequest {
+        private final LeaderRequest request;
+        private final long receivedNanos;
+        private final CompletableFuture<SignatureResult> result = new CompletableFuture<>();
+
+        private int attempts;
+        private boolean inFlight;
+        private Optional<MemberId> askedLeader = Optional.empty();
+        private long askedTerm = -1;
+        private Reason lastReason = ReasonCode.NOT_COMMITTED.because("the leader has not answered");
+
+        HeldRequest(LeaderRequest request, long receivedNanos) {
+            this.request = request;
+            this.receivedNanos = receivedNanos;
+        }
+
+        /** Whether the request still needs an answer, and no attempt is under way. */
+        synchronized boolean needsAttempt() {
+            return !inFlight && !result.isDone();
+        }
+
+        /** Decides what to do next. Called at receipt, at regular intervals, and after every change of leadership. */
+        void check() {
+            next().ifPresent(Runnable::run);
+        }
+
+        /** The next action, which must be run without the lock. */
+        private synchronized Optional<Runnable> next() {
+            if (result.isDone()) {
+                return Optional.empty();
+            }
+            Duration remaining = limits.hold().minusNanos(limits.nanoTime().getAsLong() - receivedNanos);
+            if (remaining.isNegative() || remaining.isZero()) {
+                return ending(lastReason.heldFor(limits.hold()));
+            }
+            if (member.sinceLeaderHeard().compareTo(limits.leaderless()) >= 0) {
+                return ending(ReasonCode.NO_LEADER.because(
+                        "heard for " + limits.leaderless().toMillis() + " ms"));
+            }
+            Leadership leadership = member.leadership();
+            if (leadership.leader().isEmpty()) {
+                lastReason = ReasonCode.NO_LEADER.because("is known");
+                return Optional.empty();
+            }
+            // A call to a host that vanished would last until the hold ends, so a new leader is asked beside it.
+            if (inFlight && leadership.leader().equals(askedLeader) && leadership.term() == askedTerm) {
+                return Optional.empty();
+            }
+            boolean here = leadership.role() == RaftRole.LEADER;
+            if (here && !leadership.ready()) {
+                lastReason = ReasonCode.NO_LEADER.because("is ready: this member has only just begun to lead");
+                return Optional.empty();
+            }
+            askedLeader = leadership.leader();
+            askedTerm = leadership.term();
+            inFlight = true;
+            int number = ++attempts;
+            MemberId leader = leadership.leader().get();
+            return Optional.of(() -> ask(number, here, leader, remaining));
+        }
+
+        private Optional<Runnable> ending(Reason reason) {
+            return Optional.of(() -> result.complete(new Unanswered(reason)));
+        }
+
+        private void ask(int number, boolean here, MemberId leader, Duration remaining) {
+            CompletableFuture<SignatureResult> reply;
+            try {
+                reply = here
+                        ? leaderSigning.sign(member.self(), request, remaining)
+                        : forward(leader, request, remaining);
+            } catch (RuntimeException failed) {
+                reply = CompletableFuture.failedFuture(failed);
+            }
+            reply.whenComplete((outcome, failure) -> {
+                if (failure != null) {
+                    unanswered(number, reasonOf(failure));
+                } else if (outcome instanceof Unanswered notNow) {
+                    unanswered(number, notNow.reason());
+                } else {
+                    result.complete(outcome);
+                }
+            });
+        }
+
+        /** Notes a failed attempt. The next check asks again, unless a later attempt is under way already. */
+        private void unanswered(int number, Reason reason) {
+            synchronized (this) {
+                lastReason = reason;
+                if (number != attempts) {
+                    return;
+                }
+                inFlight = false;
+            }
+            checkLater();
+        }
+
+        private static Reason reasonOf(Throwable failure) {
+            Throwable cause = PlainCause.unwrapped(failure);
+            if (cause instanceof PeerCallException) {
+                return ReasonCode.LEADER_UNREACHABLE.because(cause.getMessage());
+            }
+            ReasonCode code = cause instanceof ForwardFormatException ? ReasonCode.BAD_PEER_MESSAGE : ReasonCode.DEFECT;
+            return code.because(PlainCause.of(cause));
+        }
+    }
+
+    /**
+     * Asks another member, the leader. Fails like {@link ClusterMember#callSign}, and with
+     * {@link ForwardFormatException} if the reply cannot be read.
+     */
+    private CompletableFuture<SignatureResult> forward(MemberId leader, LeaderRequest request, Duration remaining) {
+        long asked = System.nanoTime();
+        return member.callSign(leader, ForwardCodec.encode(request), remaining).thenApply(bytes -> {
+            SignatureResult result;
+            try {
+                result = ForwardCodec.decodeResult(bytes);
+            } catch (ForwardFormatException e) {
+                throw new CompletionException(e);
+            }
+            // A leader of an older release cannot sign raw bytes, however often it is asked. Holding the request would
+            // keep the node's next vote waiting behind it, on the same connection.
+            if (request instanceof RawBytesRequest
+                    && result instanceof Unanswered notNow
+                    && notNow.reason().code() == ReasonCode.LEADER_TOO_OLD) {
+                result = Refused.byMember(ReasonCode.LEADER_TOO_OLD.because(leader.name()));
+            }
+            result = received.verified(request, result);
+            times.took(SigningPhase.FORWARD, System.nanoTime() - asked);
+            return result;
+        });
+    }
+
+    public int waiting() {
+        return held.size();
+    }
+
+    private void checkSoon() {
+        try {
+            scheduler.execute(this::checkAll);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("leadership changed while closing");
+        }
+    }
+
+    /** Schedules the next check, unless one is scheduled already or nothing waits. */
+    private void checkLater() {
+        if (held.stream().anyMatch(HeldRequest::needsAttempt)) {
+            schedule(checkScheduled, CHECK_MILLIS);
+        } else if (!held.isEmpty()) {
+            schedule(patientCheckScheduled, PATIENT_CHECK_MILLIS);
+        }
+    }
+
+    private void schedule(AtomicBoolean scheduled, long millis) {
+        if (!scheduled.compareAndSet(false, true)) {
+            return;
+        }
+        try {
+            scheduler.schedule(
+                    () -> {
+                        // Cleared before the check, so that a request that arrives during it schedules its own.
+                        scheduled.set(false);
+                        checkAll();
+                        checkLater();
+                    },
+                    millis,
+                    TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("a request waits while the member is closing");
+        }
+    }
+
+    /**
+     * Catches the failure of a single request. Otherwise the other requests would not end, since an exception would
+     * stop the checks for good.
+     */
+    private void checkAll() {
+        for (HeldRequest one : held) {
+            try {
+                one.check();
+            } catch (RuntimeException defect) {
+                LOG.error("the check of a held request failed; it will run again", defect);
+            }
+        }
+    }
+}

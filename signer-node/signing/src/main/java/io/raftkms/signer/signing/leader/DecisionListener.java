@@ -1,0 +1,27 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.reason.Reason;
+import java.util.Optional;
+
+/** Receives decisions of the leader that have no entry in the log. Must return at once. */
+@FunctionalInterface
+public interface DecisionListener {
+    /** Ignores all decisions. */
+    DecisionListener NONE = (key, validator, asked, decision, ledger) -> {};
+
+    void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger);
+
+    /**
+     * The leader signed or refused Celestia's raw bytes, of which the log knows nothing.
+     *
+     * @param validator the link that asked
+     * @param refusal the reason; empty if they were signed
+     */
+    default void decidedRawBytes(
+            KeyId key, String validator, PrivvalRequest.SignRawBytes asked, Optional<Reason> refusal) {}
+}

@@ -1,0 +1,141 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.privval.RequestLimits;
+import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.signing.leader.wire.ForwardedReply;
+import io.raftkms.signer.signing.leader.wire.ForwardedRequest;
+import io.raftkms.signer.signing.reason.OlderReasons;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * The {@code Sign} call between members. A caller is known to be a member, but it may be faulty, so everything is
+ * checked again.
+ */
+public final class ForwardCodec {
+
+    private ForwardCodec() {}
+
+    static byte[] encode(LeaderRequest request) {
+        return encode(request, "");
+    }
+
+    /** @param relayInstance names the copy of a relay that asks */
+    public static byte[] encode(LeaderRequest request, String relayInstance) {
+        ConsensusPublicKey key = request.key().publicKey();
+        return ForwardedRequest.newBuilder()
+                .setConnection(request instanceof SigningRequest signing ? signing.connection() : 0)
+                .setPrivvalMessage(ByteString.copyFrom(RequestCodec.encode(request.request())))
+                .setKeyType(key.type().wireName())
+                .setPublicKey(key.bytes())
+                .setValidator(request.validator())
+                .setRelayInstance(relayInstance)
+                .build()
+                .toByteArray();
+    }
+
+    /** Checks raw bytes only for their layout: the leader refuses them by name, so that nobody asks again in vain. */
+    public static LeaderRequest decodeRequest(byte[] bytes) throws ForwardFormatException {
+        try {
+            ForwardedRequest message = ForwardedRequest.parseFrom(bytes);
+            PrivvalRequest request =
+                    RequestCodec.decode(message.getPrivvalMessage().toByteArray());
+            Optional<String> violation = RequestLimits.violation(request);
+            if (violation.isPresent()) {
+                throw new ForwardFormatException(violation.get(), null);
+            }
+            KeyType type = Arrays.stream(KeyType.values())
+                    .filter(known -> known.wireName().equals(message.getKeyType()))
+                    .findFirst()
+                    .orElseThrow(() -> new IllegalArgumentException("unknown key type"));
+            ConsensusPublicKey key = new ConsensusPublicKey(type, message.getPublicKey());
+            if (request instanceof PrivvalRequest.RawBytes raw) {
+                request = RequestCodec.celestia(raw)
+                        .orElseThrow(() -> new ForwardFormatException("raw bytes in an unknown layout", null));
+            }
+            return LeaderRequest.of(key, message.getValidator(), message.getConnection(), request);
+        } catch (InvalidProtocolBufferException | UndecodableMessageException | IllegalArgumentException e) {
+            throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
+        }
+    }
+
+    /** The copy of a relay that sent a request; empty if the relay does not say. */
+    public static String decodeRelayInstance(byte[] bytes) throws ForwardFormatException {
+        try {
+            return ForwardedRequest.parseFrom(bytes).getRelayInstance();
+        } catch (InvalidProtocolBufferException e) {
+            throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
+        }
+    }
+
+    public static byte[] encode(SignatureResult result) {
+        ForwardedReply.Builder message = ForwardedReply.newBuilder();
+        if (result instanceof SignatureResult.Signed signed) {
+            ForwardedReply.Signed.Builder body = ForwardedReply.Signed.newBuilder()
+                    .setSignature(signed.signature())
+                    .setSeconds(signed.timestamp().getEpochSecond())
+                    .setNanos(signed.timestamp().getNano());
+            signed.extensionSignature().ifPresent(body::setExtensionSignature);
+            message.setSigned(body);
+        } else if (result instanceof SignatureResult.Refused refused) {
+            message.setRefused(ForwardedReply.Refused.newBuilder()
+                    .setDescription(refused.reason().sentence())
+                    .setCode(refused.reason().code().word())
+                    .setMark(refused.reason()
+                            .mark()
+                            .map(HeightRoundStep::toString)
+                            .orElse(""))
+                    .setByMember(!refused.byLedger()));
+        } else if (result instanceof SignatureResult.Unanswered unanswered) {
+            message.setNotNow(ForwardedReply.NotNow.newBuilder()
+                    .setReason(unanswered.reason().sentence())
+                    .setCode(unanswered.reason().code().word()));
+        }
+        return message.build().toByteArray();
+    }
+
+    public static SignatureResult decodeResult(byte[] bytes) throws ForwardFormatException {
+        try {
+            ForwardedReply message = ForwardedReply.parseFrom(bytes);
+            ForwardedReply.Signed signed = message.getSigned();
+            ForwardedReply.Refused refused = message.getRefused();
+            ForwardedReply.NotNow notNow = message.getNotNow();
+            return switch (message.getOutcomeCase()) {
+                case SIGNED ->
+                    new SignatureResult.Signed(
+                            signed.getSignature(),
+                            Instant.ofEpochSecond(signed.getSeconds(), signed.getNanos()),
+                            signed.hasExtensionSignature()
+                                    ? Optional.of(signed.getExtensionSignature())
+                                    : Optional.empty());
+                case REFUSED ->
+                    new SignatureResult.Refused(
+                            reason(refused.getCode(), refused.getDescription(), refused.getMark()),
+                            !refused.getByMember());
+                case NOT_NOW -> new SignatureResult.Unanswered(reason(notNow.getCode(), notNow.getReason(), ""));
+                case OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);
+            };
+        } catch (InvalidProtocolBufferException | DateTimeException | ArithmeticException e) {
+            throw new ForwardFormatException("undecodable reply: " + e.getMessage(), e);
+        }
+    }
+
+    private static Reason reason(String code, String sentence, String mark) {
+        return code.isEmpty()
+                ? OlderReasons.read(sentence)
+                : new Reason(ReasonCode.ofWord(code), sentence, PositionText.read(mark));
+    }
+}

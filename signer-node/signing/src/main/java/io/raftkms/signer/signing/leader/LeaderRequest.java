@@ -1,0 +1,116 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.SignBytes;
+import io.raftkms.protocol.signbytes.SignBytes.Proposal;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.signbytes.Step;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What a member asks of the leader for one of its links, and how request and answer travel between members. The leader
+ * asks itself in the same way, only without a call.
+ */
+public sealed interface LeaderRequest {
+    KeyId key();
+
+    /** The link of the request. */
+    String validator();
+
+    PrivvalRequest.OfChain request();
+
+    /**
+     * @param connection identifies the node's connection; 0 if it is not known
+     * @param request a request that complies with {@code RequestLimits}
+     * @throws IllegalArgumentException if it does not, or if it asks for no signature
+     */
+    static LeaderRequest of(ConsensusPublicKey key, String validator, long connection, PrivvalRequest request) {
+        if (request instanceof PrivvalRequest.Sign sign) {
+            return SigningRequest.of(new KeyId(sign.chainId(), key), validator, connection, sign);
+        }
+        if (request instanceof PrivvalRequest.SignRawBytes raw) {
+            return new RawBytesRequest(new KeyId(raw.chainId(), key), validator, raw);
+        }
+        throw new IllegalArgumentException("only votes, proposals and Celestia's raw bytes are signed");
+    }
+
+    /**
+     * A vote or proposal, converted to what is replicated and what is signed.
+     *
+     * @param key the key, whose mark decides
+     * @param connection identifies the node's connection; 0 if it is not known
+     * @param reservation position and canonical sign bytes
+     * @param extensionBytes sign bytes of the vote extension; present exactly for a precommit for a block, unless the
+     *     node skips extensions. They never enter the log
+     */
+    record SigningRequest(
+            KeyId key,
+            String validator,
+            long connection,
+            PrivvalRequest.Sign request,
+            Reservation reservation,
+            Optional<ByteString> extensionBytes)
+            implements LeaderRequest {
+
+        /**
+         * @param request a request that complies with {@code RequestLimits}
+         * @throws IllegalArgumentException if it does not
+         */
+        static SigningRequest of(KeyId key, String validator, long connection, PrivvalRequest.Sign request) {
+            if (request instanceof PrivvalRequest.SignProposal asked) {
+                Proposal proposal = asked.proposal();
+                HeightRoundStep at = new HeightRoundStep(proposal.height(), proposal.round(), Step.PROPOSAL);
+                Reservation reservation = new Reservation(at, SignBytes.proposal(key.chainId(), proposal));
+                return new SigningRequest(key, validator, connection, request, reservation, Optional.empty());
+            }
+            PrivvalRequest.SignVote asked = (PrivvalRequest.SignVote) request;
+            Vote vote = asked.vote();
+            Step step = vote.messageType() == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
+            if (vote.messageType() != step.messageType()) {
+                throw new IllegalArgumentException("vote type " + vote.messageType());
+            }
+            HeightRoundStep at = new HeightRoundStep(vote.height(), vote.round(), step);
+            boolean extended = step == Step.PRECOMMIT && !vote.blockId().isNil() && !asked.skipExtensionSigning();
+            return new SigningRequest(
+                    key,
+                    validator,
+                    connection,
+                    request,
+                    new Reservation(at, SignBytes.vote(key.chainId(), vote)),
+                    extended
+                            ? Optional.of(
+                                    SignBytes.extension(key.chainId(), vote.height(), vote.round(), vote.extension()))
+                            : Optional.empty());
+        }
+
+        /**
+         * Whether there is an extension to sign, but nothing in it. Nodes ask for its signature also on chains without
+         * extensions, where they do not need it.
+         */
+        boolean extensionIsEmpty() {
+            return extensionBytes.isPresent()
+                    && request instanceof PrivvalRequest.SignVote vote
+                    && vote.vote().extension().isEmpty();
+        }
+    }
+
+    /** Celestia's raw bytes. They have no height, so nothing about them is replicated. */
+    record RawBytesRequest(KeyId key, String validator, PrivvalRequest.SignRawBytes request) implements LeaderRequest {
+        /** The time in answers to such requests, which mean nothing by it. */
+        static final Instant NO_TIME = Instant.EPOCH;
+
+        /**
+         * What the key signs: built here from the fields, with the chain of the key, so that a request cannot bring
+         * bytes of its own.
+         */
+        ByteString signBytes() {
+            return SignBytes.celestiaRawBytes(key.chainId(), request.rawBytes(), request.uniqueId());
+        }
+    }
+}

@@ -1,0 +1,335 @@
+package io.raftkms.signer.signing.leader;
+
+import static io.raftkms.signer.signing.leader.Release.defect;
+import static io.raftkms.signer.signing.leader.Release.unanswered;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.cluster.Submission;
+import io.raftkms.consensus.ledger.Answer;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.privval.RequestLimits;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.leader.Guesses.ReadyGuess;
+import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The leader's part of a signature. A request comes from a link of this member ({@link #sign}), or from another member
+ * ({@link #signForwarded}). A vote or proposal is then decided in one of three ways, and {@link Release} signs the bytes of
+ * the decision.
+ *
+ * <table>
+ * <caption>The three ways; the first row that matches is taken</caption>
+ * <tr><th>way<th>when<th>who decides
+ * <tr><td>{@link #signGuessed guessed}<td>this run has guessed the vote; only with {@code guess_votes}<td>the ledger did,
+ *     when the guess was committed: see {@link Guesses}
+ * <tr><td>{@link #signApplied applied}<td>the applied state already contains the decision, and it counts ({@link
+ *     #appliedStateCounts})<td>the applied state: it repeats a reservation, or refuses
+ * <tr><td>{@link #signLogged logged}<td>otherwise; this is the default way<td>{@code DoubleSignRule}, when a majority has the
+ *     entry on disk; a reservation becomes the mark
+ * </table>
+ *
+ * <table>
+ * <caption>The conditions besides the ledger's decision</caption>
+ * <tr><th>for<th>condition<th>where
+ * <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
+ *     ledger<td>{@link Release#hasKey}, and again when the key signs
+ * <tr><td>every signature<td>the key's device can sign all that the request needs<td>{@link Release#whyUnsignable}
+ * <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power<td>{@link
+ *     SigningConditions#mayGuess}
+ * <tr><td>confirming a mark<td>the request counts as evidence of where its chain is<td>{@link
+ *     SigningConditions#countsAsEvidence}
+ * <tr><td>raw bytes<td>the configuration allows them, the ledger is current, and the key is enrolled and neither sealed nor
+ *     paused<td>{@link SigningConditions#allowsRawBytes}, {@link #signRawBytes}
+ * </table>
+ *
+ * <p>{@link Guesses} is called only for a key that this run was allowed to guess for at some time. A guess of another run or
+ * member needs no care here: it is in the ledger, and the rule decides about it.
+ *
+ * <p>If the leader dies after the commit, the next leader has the reservation too. It answers the repeated request in
+ * the applied way, with a signature of the same bytes.
+ */
+public final class LeaderSigning {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderSigning.class);
+
+    /** About the time that a guessed vote needs to reach the node. */
+    private static final long SETTLE_PRECOMMIT_MILLIS = 3;
+
+    private final ClusterMember member;
+    private final Release release;
+    private final LongSupplier nanoTime;
+    private final DecisionListener unlogged;
+    private final PhaseTimes times;
+    private final RequestOrigins origins;
+    private final SigningConditions conditions;
+    private final Guesses guesses;
+    private final ScheduledExecutorService later;
+
+    /**
+     * @param nanoTime a monotonic clock
+     * @param unlogged receives the answers that are not in the log
+     * @param times receives how long commits take
+     * @param origins receives which member asked
+     * @param conditions the same object that {@code guesses} has
+     * @param guesses reserves what a node will ask for next
+     * @param later runs what a signature does not have to wait for
+     */
+    public LeaderSigning(
+            ClusterMember member,
+            Release release,
+            LongSupplier nanoTime,
+            DecisionListener unlogged,
+            PhaseTimes times,
+            RequestOrigins origins,
+            SigningConditions conditions,
+            Guesses guesses,
+            ScheduledExecutorService later) {
+        this.member = member;
+        this.release = release;
+        this.nanoTime = nanoTime;
+        this.unlogged = unlogged;
+        this.times = times;
+        this.origins = origins;
+        this.conditions = conditions;
+        this.guesses = guesses;
+        this.later = later;
+    }
+
+    /** Answers a request that a follower has forwarded; the result is the reply of the peer call. */
+    public CompletableFuture<byte[]> signForwarded(MemberId caller, byte[] request, Duration deadline) {
+        try {
+            return sign(caller, ForwardCodec.decodeRequest(request), deadline).thenApply(ForwardCodec::encode);
+        } catch (ForwardFormatException e) {
+            return unanswered(ReasonCode.BAD_PEER_MESSAGE.because(
+                            "request from " + caller.name() + " is not valid: " + e.getMessage()))
+                    .thenApply(ForwardCodec::encode);
+        }
+    }
+
+    /**
+     * Answers a request.
+     *
+     * @param by the member with the link
+     * @param remaining time until the caller stops waiting for the answer
+     */
+    CompletableFuture<SignatureResult> sign(MemberId by, LeaderRequest request, Duration remaining) {
+        origins.asked(by);
+        if (request instanceof RawBytesRequest raw) {
+            return signRawBytes(raw, remaining);
+        }
+        SigningRequest signing = (SigningRequest) request;
+        CompletableFuture<SignatureResult> result = decideAndSign(signing, remaining);
+        if (signing.reservation().at().step() == Step.PRECOMMIT) {
+            // The answer does not depend on the listener, which may fail while the member closes.
+            CompletableFuture<SignatureResult> unused =
+                    result.whenComplete((answer, failure) -> origins.answeredPrecommit());
+        }
+        return result;
+    }
+
+    private CompletableFuture<SignatureResult> decideAndSign(SigningRequest request, Duration remaining) {
+        long startNanos = nanoTime.getAsLong();
+        long askedNanos = System.nanoTime();
+        if (!release.hasKey(request.key())) {
+            return noUsableKey(request);
+        }
+        Optional<Reason> unsignable = release.whyUnsignable(request);
+        if (unsignable.isPresent()) {
+            return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
+        }
+        Optional<CompletableFuture<Optional<ReadyGuess>>> guessed = conditions.mayHaveGuessed(request.key())
+                ? guesses.answerTo(request.key(), request.reservation())
+                : Optional.empty();
+        if (guessed.isPresent()) {
+            return guessed.get()
+                    .thenCompose(ready -> ready.map(one ->
+                                    signGuessed(request, one, remaining.minusNanos(nanoTime.getAsLong() - startNanos)))
+                            .orElseGet(() -> notCommitted("the vote was guessed, but the log has to decide")));
+        }
+        // In this order: a ledger that was read before this member was ready could lack entries.
+        boolean counts = appliedStateCounts(request);
+        LedgerState ledger = member.ledger();
+        Optional<Decision> applied = counts ? ledger.preview(request.key(), request.reservation()) : Optional.empty();
+        return applied.isPresent()
+                ? signApplied(request, applied.get(), ledger, remaining)
+                : signLogged(request, ledger, remaining, startNanos, askedNanos);
+    }
+
+    /**
+     * The applied state counts only while this member is a {@code ready} leader, which has applied every entry that it had
+     * when its leadership began. Otherwise a caller could get an answer from a member that is no longer the leader, or lags
+     * behind. Nor does it count at the position of an unsigned guess of this run, which may be returned at any moment.
+     */
+    private boolean appliedStateCounts(SigningRequest request) {
+        return member.leadership().ready()
+                && !(conditions.mayHaveGuessed(request.key())
+                        && guesses.leavesOpen(
+                                request.key(), request.reservation().at()));
+    }
+
+    /** The applied way. The decision gets no entry in the log, so the listener is told of it. */
+    private CompletableFuture<SignatureResult> signApplied(
+            SigningRequest request, Decision decision, LedgerState ledger, Duration remaining) {
+        report(() -> unlogged.answered(request.key(), request.validator(), request.reservation(), decision, ledger));
+        return release.resultOf(request, decision, remaining);
+    }
+
+    /**
+     * The logged way: nothing is signed before the reservation is committed and applied.
+     *
+     * @param startNanos when {@code remaining} began, by the injected clock
+     * @param askedNanos the same moment by {@link System#nanoTime}, which the log uses for its times
+     */
+    private CompletableFuture<SignatureResult> signLogged(
+            SigningRequest request, LedgerState ledger, Duration remaining, long startNanos, long askedNanos) {
+        // The log names the node's connection only where it can confirm a mark: see NodeEvidence.
+        boolean counts = ledger.key(request.key())
+                .filter(state -> conditions.countsAsEvidence(state, request.reservation()))
+                .isPresent();
+        long connection = counts ? request.connection() : 0;
+        Command.Reserve command = new Command.Reserve(request.key(), request.reservation(), connection);
+        return appendToLog(command).thenCompose(outcome -> {
+            if (outcome instanceof Submission.NoOutcome unknown) {
+                return notCommitted(unknown.reason());
+            }
+            Submission.Applied committed = (Submission.Applied) outcome;
+            committed.times().ifPresent(passed -> {
+                times.took(SigningPhase.SUBMIT, passed.appended() - askedNanos);
+                times.took(SigningPhase.REPLICATE, passed.committed() - passed.appended());
+                times.took(SigningPhase.APPLY, System.nanoTime() - passed.committed());
+            });
+            Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
+            return committed.answer() instanceof Answer.Decided decided
+                    ? release.resultOf(request, decided.decision(), left)
+                    : defect("the ledger answered a reservation without a decision");
+        });
+    }
+
+    /**
+     * Where this run guesses, {@link Guesses} must order the reservation among its guesses: an unsigned guess in the way is
+     * returned first, and a signed one becomes the mark first. That stays so after a reload has turned guessing off, because
+     * a guess may still be open or on its way to the log.
+     */
+    private CompletableFuture<Submission> appendToLog(Command.Reserve command) {
+        return conditions.mayGuess(command.key()) || conditions.mayHaveGuessed(command.key())
+                ? guesses.reserve(command)
+                : member.submit(command);
+    }
+
+    /**
+     * The guessed way: the bytes are committed already. What follows from a prevote in the log is urgent, since it includes
+     * the guess of the precommit. What follows from a precommit is not, and would compete with the answer for the disk and
+     * the processors.
+     */
+    private CompletableFuture<SignatureResult> signGuessed(
+            SigningRequest request, ReadyGuess ready, Duration remaining) {
+        Reservation guessed = ready.reservation();
+        CompletableFuture<SignatureResult> result = release.resultOf(request, new Decision.Reserve(guessed), remaining);
+        Runnable settle = () -> guesses.settle(request.key(), guessed, request.reservation());
+        try {
+            if (guessed.at().step() == Step.PRECOMMIT) {
+                Future<?> unused = later.schedule(settle, SETTLE_PRECOMMIT_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                later.execute(settle);
+            }
+        } catch (RejectedExecutionException closing) {
+            LOG.debug("signed while the member is closing");
+        }
+        return result.thenCombine(ready.recorded(), (signed, durable) -> signed)
+                .exceptionally(failure -> new Unanswered(ReasonCode.DISK_FAILED.because(PlainCause.of(failure))));
+    }
+
+    /**
+     * Signs Celestia's raw bytes (promise S8). Such a signature can never count as a vote, so there is nothing to
+     * reserve. But the key must be allowed to sign: enrolled, neither sealed nor paused. A member that no longer leads
+     * could miss a seal or a pause. So the leader first makes sure that its ledger has everything committed before.
+     */
+    private CompletableFuture<SignatureResult> signRawBytes(RawBytesRequest asked, Duration remaining) {
+        long startNanos = nanoTime.getAsLong();
+        String chain = asked.key().chainId();
+        Optional<Reason> refusal = conditions.allowsRawBytes(chain)
+                ? RequestLimits.violation(asked.request())
+                        .map(ReasonCode.INVALID_REQUEST::because)
+                        .or(() -> release.whyUnsignable(asked))
+                : Optional.of(ReasonCode.RAW_BYTES_OFF.because(
+                        chain, "the leader, " + member.self().name() + ","));
+        CompletableFuture<SignatureResult> result;
+        if (refusal.isPresent()) {
+            result = CompletableFuture.completedFuture(Refused.byMember(refusal.get()));
+        } else if (!release.hasKey(asked.key())) {
+            result = noUsableKey(asked);
+        } else {
+            result = member.ledgerIsCurrent().thenCompose(doubt -> {
+                if (doubt.isPresent()) {
+                    return notCommitted(doubt.get());
+                }
+                Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
+                return barred(asked.key()).map(Release::refused).orElseGet(() -> release.resultOf(asked, left));
+            });
+        }
+        return result.thenApply(answer -> {
+            if (!(answer instanceof Unanswered)) {
+                Optional<Reason> reason =
+                        answer instanceof Refused refused ? Optional.of(refused.reason()) : Optional.empty();
+                report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), asked.request(), reason));
+            }
+            return answer;
+        });
+    }
+
+    /**
+     * Why the key may not sign raw bytes now, if it may not. A pause from some height on counts at once, because raw
+     * bytes have no height to compare.
+     */
+    private Optional<Reason> barred(KeyId key) {
+        Optional<KeyState> state = member.ledger().key(key);
+        if (state.isEmpty()) {
+            return Optional.of(ReasonCode.NOT_ENROLLED.because(key.chainId()));
+        }
+        if (state.get().sealed()) {
+            return Optional.of(ReasonCode.SEALED.because(key.chainId()));
+        }
+        return state.get()
+                .pause()
+                .map(pause -> ReasonCode.PAUSED.because(key.chainId()).adding(", which stops raw bytes at once"));
+    }
+
+    private static void report(Runnable decision) {
+        try {
+            decision.run();
+        } catch (RuntimeException defect) {
+            LOG.error("an observer of answers failed; the answer is unaffected", defect);
+        }
+    }
+
+    private static CompletableFuture<SignatureResult> noUsableKey(LeaderRequest request) {
+        return unanswered(ReasonCode.KEY_UNUSABLE.because(request.key().chainId()));
+    }
+
+    private static CompletableFuture<SignatureResult> notCommitted(String why) {
+        return unanswered(ReasonCode.NOT_COMMITTED.because(why));
+    }
+}

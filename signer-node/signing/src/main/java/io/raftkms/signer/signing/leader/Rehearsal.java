@@ -1,0 +1,74 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.keys.SoftsignConsensusKey;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Runs the code for a signature without any real effect. It uses the same code that forwards, releases and verifies,
+ * but with a random key that is wiped afterwards, on a chain that does not exist. The release knows no other key. The
+ * decisions are made up here, and there is no access to the member, so nothing can get into the log.
+ */
+public final class Rehearsal implements AutoCloseable {
+    private static final String CHAIN = "raftkms-rehearsal";
+    private static final Duration DEADLINE = Duration.ofSeconds(10);
+    private static final int HASH_BYTES = 32;
+    private static final ByteString HASH = ByteString.copyFrom(new byte[HASH_BYTES]);
+    private static final BlockId BLOCK = new BlockId(HASH, 1, HASH);
+
+    private final KeyId key;
+    private final VerifiedKey signer;
+    private final Release release;
+
+    /** @param random creates the key */
+    public Rehearsal(SecureRandom random) {
+        SecretSeed seed = SecretSeed.random(random);
+        ConsensusPublicKey publicKey = seed.ed25519PublicKey();
+        key = new KeyId(CHAIN, publicKey);
+        signer = new VerifiedKey(new SoftsignConsensusKey(seed), publicKey);
+        release = new Release(
+                asked -> asked.equals(key) ? Optional.of(signer) : Optional.empty(),
+                SignedHeightsRecord.NONE,
+                reason -> {});
+    }
+
+    /**
+     * Signs a precommit with an extension.
+     *
+     * @param height any height from 1
+     * @return whether there was a signature; false once this is closed
+     */
+    public CompletableFuture<Boolean> sign(long height) {
+        Vote vote = new Vote(
+                Step.PRECOMMIT.messageType(), height, 0, BLOCK, Instant.EPOCH, ByteString.copyFromUtf8("extension"));
+        SigningRequest asked = SigningRequest.of(key, "rehearsal", 0, new PrivvalRequest.SignVote(CHAIN, vote, false));
+        try {
+            SigningRequest request = (SigningRequest) ForwardCodec.decodeRequest(ForwardCodec.encode(asked));
+            return release.resultOf(request, new Decision.Reserve(request.reservation()), DEADLINE)
+                    .thenApply(reply -> reply instanceof Signed);
+        } catch (ForwardFormatException defect) {
+            return CompletableFuture.failedFuture(defect);
+        }
+    }
+
+    /** Wipes the key. */
+    @Override
+    public void close() {
+        signer.close();
+    }
+}

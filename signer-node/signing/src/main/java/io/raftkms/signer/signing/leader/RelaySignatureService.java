@@ -1,0 +1,226 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
+ * late, it asks the next one too, and so on: a member that does not lead holds the request until there is a leader that
+ * answers. That is safe, because the ledger decides only once for each position, however often it is asked.
+ *
+ * <table>
+ * <caption>What ends a request</caption>
+ * <tr><td>a signature that fits the request</td><td>that signature</td></tr>
+ * <tr><td>a refusal by the ledger, once the members that were asked have answered or are late</td><td>that refusal</td></tr>
+ * <tr><td>refusals by single members: by a majority, and by all that answer</td><td>the first of them</td></tr>
+ * <tr><td>the hold time is over</td><td>{@link Unanswered}; the node asks again</td></tr>
+ * </table>
+ */
+public final class RelaySignatureService implements SignatureService {
+    /** An answer is late after so many times the median of the latest signatures. */
+    private static final int LATE_FACTOR = 3;
+
+    private static final int MEASURED = 15;
+    /** Below this, ordinary pauses of a machine would double the members' work. */
+    private static final Duration EARLIEST = Duration.ofMillis(30);
+    /** With this, a second member has the request when an election ends. It counts until something is measured. */
+    private static final Duration LATEST = Duration.ofMillis(400);
+    /** Pause before a member that gave no answer is asked again. */
+    private static final Duration AGAIN = Duration.ofMillis(100);
+
+    private final RelayTargets members;
+    private final ScheduledExecutorService timer;
+    private final LongSupplier nanoTime;
+    private final Runnable askedAnother;
+    private final Supplier<String> instance;
+    private final ReceivedSignatures received = new ReceivedSignatures();
+    private final Deque<Long> latestNanos = new ArrayDeque<>();
+
+    /**
+     * @param timer not shut down here
+     * @param nanoTime the monotonic clock of the timer and of the links
+     * @param askedAnother is told of each request for which more than one member is asked
+     * @param instance names this copy of the relay, for the audit of members
+     */
+    public RelaySignatureService(
+            RelayTargets members,
+            ScheduledExecutorService timer,
+            LongSupplier nanoTime,
+            Runnable askedAnother,
+            Supplier<String> instance) {
+        this.members = members;
+        this.timer = timer;
+        this.nanoTime = nanoTime;
+        this.askedAnother = askedAnother;
+        this.instance = instance;
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
+        return members.publicKey(chainId, validator);
+    }
+
+    @Override
+    public CompletableFuture<SignatureResult> sign(
+            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos) {
+        OpenRequest open = new OpenRequest(LeaderRequest.of(key, validator, connection, request), receivedNanos);
+        open.askNext();
+        return open.result;
+    }
+
+    /** The time after which an answer is late. */
+    private synchronized Duration patience() {
+        if (latestNanos.isEmpty()) {
+            return LATEST;
+        }
+        long median = latestNanos.stream().sorted().toList().get(latestNanos.size() / 2);
+        return Duration.ofNanos(Math.max(EARLIEST.toNanos(), Math.min(LATEST.toNanos(), LATE_FACTOR * median)));
+    }
+
+    private synchronized void measured(long nanos) {
+        latestNanos.addLast(nanos);
+        if (latestNanos.size() > MEASURED) {
+            latestNanos.removeFirst();
+        }
+    }
+
+    /** One request until it has its result. Nothing that runs under its lock blocks. */
+    private final class OpenRequest {
+        private final LeaderRequest request;
+        private final byte[] bytes;
+        private final long receivedNanos;
+        private final Duration patience = patience();
+        private final CompletableFuture<SignatureResult> result = new CompletableFuture<>();
+        private final Map<RelayTarget, CompletableFuture<byte[]>> calls = new HashMap<>();
+        private final Map<RelayTarget, Refused> refusals = new LinkedHashMap<>();
+        /** When each member last gave no answer. */
+        private final Map<RelayTarget, Long> failedNanos = new HashMap<>();
+
+        private RelayTarget first;
+        private boolean several;
+        private Optional<Refused> byLedger = Optional.empty();
+        private Reason lastReason = ReasonCode.MEMBERS_UNREACHABLE.because(" in time");
+        private Future<?> next = CompletableFuture.completedFuture(null);
+
+        OpenRequest(LeaderRequest request, long receivedNanos) {
+            this.request = request;
+            this.bytes = ForwardCodec.encode(request, instance.get());
+            this.receivedNanos = receivedNanos;
+        }
+
+        /** Called at receipt, whenever the latest call is late, and after each call that ended without a result. */
+        synchronized void askNext() {
+            if (result.isDone()) {
+                return;
+            }
+            long now = nanoTime.getAsLong();
+            Duration left = HoldLimits.HOLD.minusNanos(now - receivedNanos);
+            if (byLedger.isPresent() || left.isNegative() || left.isZero()) {
+                end(byLedger.isPresent() ? byLedger.get() : new Unanswered(lastReason.heldFor(HoldLimits.HOLD)));
+                return;
+            }
+            List<RelayTarget> all = members.inOrder(request.key());
+            if (refusals.size() >= members.majority()
+                    && all.stream().filter(RelayTarget::answers).allMatch(refusals::containsKey)) {
+                end(refusals.values().iterator().next());
+                return;
+            }
+            Optional<RelayTarget> member = all.stream()
+                    .filter(one -> !calls.containsKey(one) && !refusals.containsKey(one))
+                    .filter(one -> !failedNanos.containsKey(one) || now - failedNanos.get(one) >= AGAIN.toNanos())
+                    // A member that has not been asked yet goes before one that has failed.
+                    .min(Comparator.comparing(failedNanos::containsKey));
+            askNextAfter(Collections.min(List.of(member.isPresent() ? patience : AGAIN, left)));
+            member.ifPresent(one -> ask(one, left, now));
+        }
+
+        private void askNextAfter(Duration pause) {
+            next.cancel(false);
+            next = timer.schedule(this::askNext, pause.toNanos(), TimeUnit.NANOSECONDS);
+        }
+
+        private void ask(RelayTarget member, Duration left, long askedNanos) {
+            if (first == null) {
+                first = member;
+            } else if (!several && member != first) {
+                several = true;
+                askedAnother.run();
+            }
+            CompletableFuture<byte[]> call = member.sign(bytes, left);
+            calls.put(member, call);
+            call.whenComplete((reply, failure) -> answered(member, resultOf(reply, failure), askedNanos));
+        }
+
+        private SignatureResult resultOf(byte[] reply, Throwable failure) {
+            try {
+                return failure != null
+                        ? new Unanswered(ReasonCode.MEMBERS_UNREACHABLE.because(": " + PlainCause.of(failure)))
+                        : received.verified(request, ForwardCodec.decodeResult(reply));
+            } catch (ForwardFormatException e) {
+                return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because(e.getMessage()));
+            }
+        }
+
+        private synchronized void answered(RelayTarget member, SignatureResult answer, long askedNanos) {
+            if (result.isDone()) {
+                return;
+            }
+            calls.remove(member);
+            if (answer instanceof Signed) {
+                end(answer);
+                measured(nanoTime.getAsLong() - askedNanos);
+                if (member != first) {
+                    members.overtaken(first);
+                }
+                return;
+            }
+            if (answer instanceof Unanswered unanswered) {
+                // What a member says explains more than the silence of another one.
+                if (unanswered.reason().code() != ReasonCode.MEMBERS_UNREACHABLE
+                        || lastReason.code() == ReasonCode.MEMBERS_UNREACHABLE) {
+                    lastReason = unanswered.reason();
+                }
+                failedNanos.put(member, nanoTime.getAsLong());
+            } else if (answer instanceof Refused refused && !refused.byLedger()) {
+                lastReason = refused.reason();
+                refusals.put(member, refused);
+            } else if (byLedger.isEmpty()) {
+                // A signature that was decided before this refusal may still be on its way.
+                byLedger = Optional.of((Refused) answer);
+                askNextAfter(patience);
+            }
+            if (byLedger.isEmpty() || calls.isEmpty()) {
+                askNext();
+            }
+        }
+
+        private void end(SignatureResult answer) {
+            result.complete(answer);
+            next.cancel(false);
+            calls.values().forEach(call -> call.cancel(false));
+        }
+    }
+}

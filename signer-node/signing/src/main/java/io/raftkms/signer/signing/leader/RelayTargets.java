@@ -1,0 +1,21 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import java.util.List;
+import java.util.Optional;
+
+/** The members, as the relay knows them now. All methods may be called from any thread and never block. */
+public interface RelayTargets {
+    /** All members, in the order in which they are asked for a signature with this key. */
+    List<RelayTarget> inOrder(KeyId key);
+
+    /** The number of voters that make a majority. */
+    int majority();
+
+    /** See {@link SignatureService#publicKey}. */
+    Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
+
+    /** The member that was asked first did not give the answer: the leader may have changed. */
+    void overtaken(RelayTarget first);
+}

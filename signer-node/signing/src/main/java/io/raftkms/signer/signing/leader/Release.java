@@ -1,0 +1,209 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.RawBytesGuard;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.keys.KeyCondition;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.leader.LeaderRequest.RawBytesRequest;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Turns a committed decision into a signature or a refusal. It signs the bytes of the decision, never those of the
+ * request. Only the vote extension comes from the request, and it is signed separately: a repeated precommit may
+ * bring another one, which is no double signature. Every signature comes from a key that verifies its signatures.
+ *
+ * <p>A decision alone is not enough. Nothing is signed unless all of these conditions hold:
+ *
+ * <ul>
+ *   <li>This member has the key, and the ledger is not outdated for it ({@link #keyThatMaySign}).
+ *   <li>The caller still waits for at least {@link #SHORTEST}.
+ *   <li>The reserved bytes are a vote or proposal at the requested position.
+ *   <li>An extension belongs to a precommit for a block.
+ *   <li>Raw bytes cannot be read as a vote, a proposal or an extension.
+ * </ul>
+ */
+public final class Release {
+    /**
+     * With less time than this, a missed deadline would say nothing about the key, but would still count against
+     * it.
+     */
+    static final Duration SHORTEST = Duration.ofMillis(50);
+
+    private final Function<KeyId, Optional<VerifiedKey>> keys;
+    private final SignedHeightsRecord signedHeights;
+    private final Consumer<RefusalReason> refusals;
+
+    /**
+     * @param keys finds a key of this member's configuration
+     * @param refusals receives the reason of each refusal; must return at once
+     */
+    public Release(
+            Function<KeyId, Optional<VerifiedKey>> keys,
+            SignedHeightsRecord signedHeights,
+            Consumer<RefusalReason> refusals) {
+        this.keys = keys;
+        this.signedHeights = signedHeights;
+        this.refusals = refusals;
+    }
+
+    /**
+     * The only way from here to a key. A ledger that is behind the record of signed heights would allow positions at which
+     * the key has signed already, so the key counts as absent until the ledger has caught up.
+     */
+    private Optional<VerifiedKey> keyThatMaySign(KeyId key) {
+        return signedHeights.isAheadOfLedger(key) ? Optional.empty() : keys.apply(key);
+    }
+
+    boolean hasKey(KeyId key) {
+        return keyThatMaySign(key)
+                .map(health -> health.report().condition() != KeyCondition.UNUSABLE)
+                .orElse(false);
+    }
+
+    /** See {@link VerifiedKey#signAhead}. The signature leaves only through {@link #resultOf}, like any other. */
+    public void signAhead(KeyId key, ByteString reserved) {
+        keyThatMaySign(key).ifPresent(found -> found.signAhead(reserved));
+    }
+
+    /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */
+    Optional<Reason> whyUnsignable(LeaderRequest request) {
+        if (request instanceof RawBytesRequest raw) {
+            String what = "the request " + raw.request().uniqueId();
+            return whyUnsignable(raw.key(), "raw bytes", what, raw.signBytes().size());
+        }
+        SigningRequest signing = (SigningRequest) request;
+        return signing.extensionBytes()
+                .filter(extension -> !signing.extensionIsEmpty())
+                .flatMap(extension ->
+                        whyUnsignable(signing.key(), "vote extensions", "the vote extension", extension.size()));
+    }
+
+    private Optional<Reason> whyUnsignable(KeyId key, String kind, String what, int size) {
+        return keyThatMaySign(key)
+                .map(VerifiedKey::traits)
+                .flatMap(traits -> {
+                    if (!traits.signsText()) {
+                        return Optional.of("the key is in " + traits.place() + ", which signs no " + kind);
+                    }
+                    return size <= traits.largestMessage()
+                            ? Optional.empty()
+                            : Optional.of(what + " has " + size + " bytes to sign, and the key is in " + traits.place()
+                                    + ", which signs at most " + traits.largestMessage());
+                })
+                .map(ReasonCode.KEY_CANNOT_SIGN::because);
+    }
+
+    /**
+     * Answers a request according to a decision that this member has applied.
+     *
+     * @param remaining time until the caller stops waiting for the answer
+     */
+    CompletableFuture<SignatureResult> resultOf(SigningRequest request, Decision decision, Duration remaining) {
+        if (decision instanceof Decision.Refuse refuse) {
+            refusals.accept(refuse.reason());
+            return refused(
+                    Reason.of(request.key().chainId(), request.reservation().at(), refuse));
+        }
+        ByteString reserved = decision instanceof Decision.Reserve reserve
+                ? reserve.reservation().signBytes()
+                : ((Decision.Reuse) decision).signBytes();
+        return ifPossible(request.key(), remaining, key -> sign(key, reserved, request, remaining));
+    }
+
+    /**
+     * Signs Celestia's raw bytes, for a key that may sign. Checks once more that nobody can read the signed bytes
+     * as a vote, a proposal or an extension.
+     *
+     * @param remaining time until the caller stops waiting for the answer
+     */
+    CompletableFuture<SignatureResult> resultOf(RawBytesRequest request, Duration remaining) {
+        ByteString bytes = request.signBytes();
+        if (RawBytesGuard.looksCanonical(bytes)) {
+            return refused(ReasonCode.INVALID_REQUEST.because(
+                    "the raw bytes could be read as a vote, a proposal or an extension"));
+        }
+        return ifPossible(
+                request.key(),
+                remaining,
+                key -> key.sign(bytes, remaining)
+                        .thenApply(signature -> new Signed(signature, RawBytesRequest.NO_TIME, Optional.empty())));
+    }
+
+    private CompletableFuture<SignatureResult> ifPossible(
+            KeyId id, Duration remaining, Function<VerifiedKey, CompletableFuture<SignatureResult>> signing) {
+        // Without time the caller has stopped waiting. Asking the key now would fail, and count against its health.
+        if (remaining.compareTo(SHORTEST) < 0) {
+            return unanswered(ReasonCode.TOO_LATE.because());
+        }
+        Optional<VerifiedKey> key = keyThatMaySign(id);
+        if (key.isEmpty()) {
+            return unanswered(ReasonCode.KEY_UNUSABLE.because(id.chainId()));
+        }
+        return signing.apply(key.get())
+                .exceptionally(failure -> new Unanswered(ReasonCode.KEY_FAILED.because(PlainCause.of(failure))));
+    }
+
+    private static CompletableFuture<SignatureResult> sign(
+            VerifiedKey key, ByteString reserved, SigningRequest request, Duration remaining) {
+        Optional<CanonicalMessage> message = CanonicalMessage.parse(reserved);
+        if (message.isEmpty()
+                || !message.get().at().equals(Optional.of(request.reservation().at()))) {
+            return defect("the decision is about another position");
+        }
+        Instant timestamp = message.get() instanceof CanonicalVote vote
+                ? vote.timestamp()
+                : ((CanonicalProposal) message.get()).timestamp();
+        Optional<ByteString> extension =
+                request.extensionIsEmpty() && !key.traits().signsText() ? Optional.empty() : request.extensionBytes();
+        if (extension.isPresent() && !isPrecommitForBlock(message.get())) {
+            return defect("an extension belongs to a precommit for a block only");
+        }
+        CompletableFuture<ByteString> signature = key.sign(reserved, remaining);
+        if (extension.isEmpty()) {
+            return signature.thenApply(bytes -> new Signed(bytes, timestamp, Optional.empty()));
+        }
+        // Each signature with shares takes a round trip, so the two go at the same time.
+        CompletableFuture<ByteString> extended = key.share().isPresent()
+                ? key.sign(extension.get(), remaining)
+                : signature.thenCompose(bytes -> key.sign(extension.get(), remaining));
+        return signature.thenCombine(
+                extended, (bytes, extensionBytes) -> new Signed(bytes, timestamp, Optional.of(extensionBytes)));
+    }
+
+    private static boolean isPrecommitForBlock(CanonicalMessage message) {
+        return message instanceof CanonicalVote vote
+                && vote.messageType() == Step.PRECOMMIT.messageType()
+                && !vote.blockId().isNil();
+    }
+
+    static CompletableFuture<SignatureResult> refused(Reason reason) {
+        return CompletableFuture.completedFuture(new Refused(reason));
+    }
+
+    static CompletableFuture<SignatureResult> defect(String what) {
+        return unanswered(ReasonCode.DEFECT.because(what));
+    }
+
+    static CompletableFuture<SignatureResult> unanswered(Reason reason) {
+        return CompletableFuture.completedFuture(new Unanswered(reason));
+    }
+}

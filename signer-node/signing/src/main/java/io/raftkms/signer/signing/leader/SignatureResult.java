@@ -1,0 +1,42 @@
+package io.raftkms.signer.signing.leader;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The outcome of a request for a signature, all the way from the leader to the link. */
+public sealed interface SignatureResult {
+    /**
+     * The signature is verified and, if it is over a vote or proposal, reserved.
+     *
+     * @param timestamp the signed timestamp; for a reused vote, the stored one; without meaning for raw bytes
+     * @param extensionSignature present exactly for a precommit for a block, unless the node skips extensions, or
+     *     the extension is empty and the key signs none
+     */
+    record Signed(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature)
+            implements SignatureResult {}
+
+    /**
+     * A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays.
+     *
+     * @param byLedger false if it follows from the configuration or the key of one member, so that another member
+     *     may answer differently
+     */
+    record Refused(Reason reason, boolean byLedger) implements SignatureResult {
+        /** A refusal by the ledger. */
+        public Refused(Reason reason) {
+            this(reason, true);
+        }
+
+        public static Refused byMember(Reason reason) {
+            return new Refused(reason, false);
+        }
+    }
+
+    /**
+     * There is no outcome, or none that may be reported. The leader is asked again with the same bytes, until the
+     * hold ends; then the link is closed by RST, and the node retries with another member.
+     */
+    record Unanswered(Reason reason) implements SignatureResult {}
+}

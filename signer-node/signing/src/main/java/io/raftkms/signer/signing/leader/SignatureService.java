@@ -1,0 +1,31 @@
+package io.raftkms.signer.signing.leader;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** What links ask for: signatures of the cluster, and the public keys that go with them. */
+public interface SignatureService {
+    /**
+     * Answers a request for a signature that the link has checked: on this member if it leads, else through the
+     * leader. During elections and after unknown outcomes, the request is held until its hold time is over.
+     *
+     * @param validator the link of the request, for logs and metrics
+     * @param connection identifies the node's connection, for marks that the chain has not confirmed yet; not 0
+     * @param key the key of the validator's chain, as {@link #publicKey} gave it
+     * @param request {@code SignVote}, {@code SignProposal} or {@code SignRawBytes}
+     * @param receivedNanos {@link System#nanoTime()} at which the complete request had arrived
+     * @return never fails, and always completes within 4.5 s after receipt
+     */
+    CompletableFuture<SignatureResult> sign(
+            String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos);
+
+    /**
+     * The public key that a validator node gets for a chain, from memory.
+     *
+     * @param validator the link, as in {@link #sign}
+     * @return empty as long as there is no key that the node may see
+     */
+    Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
+}

@@ -1,0 +1,129 @@
+package io.raftkms.signer.signing.link;
+
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.SignBytes.Proposal;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
+
+/**
+ * Logs one line for each decision on a vote or proposal, in the form that operators of tmkms know:
+ *
+ * <pre>[chain@validator] signed precommit:1F2E3D4C5B at h/r/s 12/0/3 (3 ms)</pre>
+ *
+ * A line about a request without a signature ends with the reason and its code: {@code : SENTENCE [CODE]}.
+ * Steps are numbered as everywhere in raftkms, and as in CometBFT: 1 proposal, 2 prevote, 3 precommit. tmkms counts
+ * from 0.
+ */
+public final class DecisionLog implements LinkEvents {
+    /** tmkms shows the same number of digits of a block hash. */
+    private static final int BLOCK_PREFIX_BYTES = 5;
+
+    private final Logger log;
+
+    public DecisionLog() {
+        this(LoggerFactory.getLogger(DecisionLog.class));
+    }
+
+    DecisionLog(Logger log) {
+        this.log = log;
+    }
+
+    @Override
+    public void answered(
+            LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
+        String verb = switch (outcome) {
+            case SIGNED -> "signed";
+            case REFUSED -> "refused";
+            case SILENT -> "left unanswered";
+            case DROPPED -> "dropped the late answer to";
+            case PUBLIC_KEY, PONG -> null;
+        };
+        if (verb == null) {
+            return;
+        }
+        if (why.isEmpty()) {
+            log.info("[{}] {} {} ({} ms)", link, verb, describe(request), took.toMillis());
+        } else {
+            withCode(log.atInfo(), why.get())
+                    .log("[{}] {} {} ({} ms): {}", link, verb, describe(request), took.toMillis(), why.get());
+        }
+    }
+
+    /** Gives a line of the JSON log its reason as a field. The text of a line has it too. */
+    public static LoggingEventBuilder withCode(LoggingEventBuilder line, Reason reason) {
+        return line.addKeyValue("code", reason.code().word());
+    }
+
+    static Optional<HeightRoundStep> position(PrivvalRequest request) {
+        if (request instanceof PrivvalRequest.SignVote vote) {
+            return position(
+                    vote.vote().height(), vote.vote().round(), step(vote.vote().messageType()));
+        }
+        if (request instanceof PrivvalRequest.SignProposal proposal) {
+            return position(proposal.proposal().height(), proposal.proposal().round(), Step.PROPOSAL);
+        }
+        return Optional.empty();
+    }
+
+    static boolean isPrecommit(PrivvalRequest request) {
+        return request instanceof PrivvalRequest.SignVote vote
+                && step(vote.vote().messageType()) == Step.PRECOMMIT;
+    }
+
+    /** As {@code precommit:1F2E3D4C5B at h/r/s 12/0/3}; never fails, even on malformed requests. */
+    static String describe(PrivvalRequest request) {
+        if (request instanceof PrivvalRequest.SignVote asked) {
+            Vote vote = asked.vote();
+            Step step = step(vote.messageType());
+            String kind = step == Step.NONE ? "vote of type " + vote.messageType() : step.toString();
+            return kind + ":" + prefix(vote.blockId()) + " at h/r/s " + vote.height() + "/" + vote.round() + "/"
+                    + step.number();
+        }
+        if (request instanceof PrivvalRequest.SignProposal asked) {
+            Proposal proposal = asked.proposal();
+            return Step.PROPOSAL + ":" + prefix(proposal.blockId()) + " at h/r/s " + proposal.height() + "/"
+                    + proposal.round() + "/" + Step.PROPOSAL.number();
+        }
+        if (request instanceof PrivvalRequest.SignRawBytes asked) {
+            return "raw bytes " + PrintableText.quote(asked.uniqueId()) + " of "
+                    + asked.rawBytes().size() + " bytes";
+        }
+        if (request instanceof PrivvalRequest.PubKey) {
+            return "public key";
+        }
+        return request instanceof PrivvalRequest.Ping ? "ping" : "raw bytes";
+    }
+
+    private static String prefix(BlockId block) {
+        if (block.hash().isEmpty()) {
+            return "nil";
+        }
+        byte[] start = block.hash()
+                .substring(0, Math.min(BLOCK_PREFIX_BYTES, block.hash().size()))
+                .toByteArray();
+        return HexFormat.of().withUpperCase().formatHex(start);
+    }
+
+    private static Optional<HeightRoundStep> position(long height, int round, Step step) {
+        boolean possible = height >= 0 && round >= 0 && step != Step.NONE;
+        return possible ? Optional.of(new HeightRoundStep(height, round, step)) : Optional.empty();
+    }
+
+    private static Step step(int messageType) {
+        if (messageType == Step.PREVOTE.messageType()) {
+            return Step.PREVOTE;
+        }
+        return messageType == Step.PRECOMMIT.messageType() ? Step.PRECOMMIT : Step.NONE;
+    }
+}

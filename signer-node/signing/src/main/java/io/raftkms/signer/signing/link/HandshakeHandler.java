@@ -1,0 +1,136 @@
+package io.raftkms.signer.signing.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.raftkms.protocol.secretconnection.NodeId;
+import io.raftkms.protocol.secretconnection.SecretConnection;
+import io.raftkms.protocol.secretconnection.SecretConnection.Inbound;
+import io.raftkms.protocol.secretconnection.SecretConnectionException;
+import io.raftkms.signer.signing.link.LinkEvents.CloseReason;
+import io.raftkms.signer.signing.link.RequestHandler.ViolationException;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * The Secret Connection of a TCP link: first the handshake, then encrypted frames in both directions. There is no time
+ * limit for the node's part of the handshake. If a node already has another signer, it leaves this connection in its
+ * accept queue for as long as that signer lives.
+ *
+ * <p>A node has more ports than the one for signers. What answers on those is named, since otherwise only an error in
+ * the encoding would be seen.
+ */
+final class HandshakeHandler extends ChannelDuplexHandler {
+    /** The first bytes from the node have arrived: it has accepted this connection from its queue. */
+    record Begun() {}
+
+    /**
+     * The handshake is complete.
+     *
+     * @param peer node id of the other side
+     */
+    record Established(NodeId peer) {}
+
+    private static final String RIGHT_PORT = "; addr needs the port of its priv_validator_laddr";
+
+    private final SecretConnection connection;
+    private final Optional<NodeId> pin;
+    private boolean begun;
+    private boolean established;
+    private boolean spoken;
+
+    HandshakeHandler(SecretConnection connection, Optional<NodeId> pin) {
+        this.connection = connection;
+        this.pin = pin;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) throws Exception {
+        ctx.writeAndFlush(Unpooled.wrappedBuffer(connection.open()));
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+        byte[] received = readAndRelease((ByteBuf) message);
+        if (!begun) {
+            begun = true;
+            requireNoHttp(received);
+            ctx.fireUserEventTriggered(new Begun());
+        }
+        Inbound inbound;
+        try {
+            inbound = connection.receive(received);
+        } catch (SecretConnectionException broken) {
+            throw new ViolationException("Secret Connection: " + broken.getMessage(), broken);
+        }
+        if (inbound.toSend().length > 0) {
+            ctx.writeAndFlush(Unpooled.wrappedBuffer(inbound.toSend()));
+        }
+        if (!established && connection.established()) {
+            established = true;
+            NodeId peer = connection.peerId();
+            if (pin.isPresent() && !pin.get().equals(peer)) {
+                throw new ViolationException(
+                        CloseReason.WRONG_NODE,
+                        ReasonCode.WRONG_NODE.because("the validator node has id " + peer + ", but addr pins "
+                                + pin.get() + "; stock nodes choose a"
+                                + " new id for this listener at every start, so remove the pin from addr unless this"
+                                + " node is known to keep its id"),
+                        null);
+            }
+            ctx.fireUserEventTriggered(new Established(peer));
+        }
+        if (inbound.plaintext().length > 0) {
+            // On its P2P port, a node makes the same connection. Then it introduces itself, which it never does to a
+            // signer.
+            if (!spoken
+                    && text(inbound.plaintext()).contains(connection.peerId().toString())) {
+                throw ViolationException.wrongPort("this is the P2P port of a node" + RIGHT_PORT);
+            }
+            spoken = true;
+            ctx.fireChannelRead(Unpooled.wrappedBuffer(inbound.plaintext()));
+        }
+    }
+
+    static void requireNoHttp(byte[] firstBytes) throws ViolationException {
+        if (text(firstBytes).startsWith("HTTP/")) {
+            throw ViolationException.wrongPort(
+                    "an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
+        }
+    }
+
+    static String text(byte[] bytes) {
+        return new String(bytes, StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) throws Exception {
+        ctx.write(Unpooled.wrappedBuffer(connection.seal(readAndRelease((ByteBuf) message))), promise);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        connection.destroy();
+        if (!begun) {
+            // A node on noise:// takes our first bytes for the length of a long message, waits for it, and gives up.
+            // A node that stops resets the connections in its queue instead, and the reason of that reset came first.
+            ctx.fireExceptionCaught(
+                    new ViolationException(CloseReason.PEER_CLOSED, ReasonCode.NO_HANDSHAKE.because(), null));
+        }
+        ctx.fireChannelInactive();
+    }
+
+    /** The bytes of a buffer, which is released. */
+    static byte[] readAndRelease(ByteBuf buffer) {
+        try {
+            return ByteBufUtil.getBytes(buffer);
+        } finally {
+            buffer.release();
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.raftkms.signer.signing.link;
+
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * What became of the last requests for votes and proposals on a link. A refused request for the public key counts, too:
+ * after it, a node does not even begin to vote.
+ *
+ * @param signed when the last signature was sent, if any
+ * @param late how many signatures in a row, up to the last one, took longer than {@link #LATE}
+ * @param last the latest request that has got no signature since then
+ * @param proposal the latest proposal, if it got no signature
+ * @param rawBytes the latest request for raw bytes, if it got no signature
+ */
+public record LastAnswers(
+        Optional<Instant> signed,
+        long late,
+        Optional<Failure> last,
+        Optional<Failure> proposal,
+        Optional<Failure> rawBytes,
+        Precommits precommits) {
+    /** A vote that is signed later may miss its block. */
+    static final Duration LATE = Duration.ofSeconds(1);
+
+    public static final LastAnswers NONE =
+            new LastAnswers(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Precommits.NONE);
+
+    /**
+     * A request without a signature.
+     *
+     * @param refused false if there was no answer at all, and the node asks again
+     * @param inRow how many requests in a row, up to this one, got no signature
+     * @param asked empty for raw bytes and the public key
+     * @param otherChain the chain that the request named, if that is not the chain of the link
+     */
+    public record Failure(
+            Instant at,
+            boolean refused,
+            Reason why,
+            RequestKind kind,
+            long inRow,
+            Optional<HeightRoundStep> asked,
+            Optional<String> otherChain) {
+        /** The sentence of {@link #why}. */
+        public String reason() {
+            return why.sentence();
+        }
+
+        private Optional<Failure> after(Optional<Failure> before) {
+            long count = before.map(Failure::inRow).orElse(0L) + 1;
+            return Optional.of(new Failure(at, refused, why, kind, count, asked, otherChain));
+        }
+    }
+
+    /**
+     * The precommits that were refused since the last signature.
+     *
+     * @param forNil how many were for nil
+     * @param forBlocksInRow how many of the latest ones were for blocks
+     */
+    public record Precommits(long forNil, long forBlocksInRow) {
+        static final Precommits NONE = new Precommits(0, 0);
+
+        /** Whether the node keeps voting for nil. Only precommits for two blocks in a row confirm a mark. */
+        public boolean onlyNil() {
+            return forNil >= 2 && forBlocksInRow < 2;
+        }
+
+        private Precommits after(PrivvalRequest refused) {
+            if (!DecisionLog.isPrecommit(refused)) {
+                return this;
+            }
+            return ((PrivvalRequest.SignVote) refused).vote().blockId().isNil()
+                    ? new Precommits(forNil + 1, 0)
+                    : new Precommits(forNil, forBlocksInRow + 1);
+        }
+    }
+
+    /** How many votes, proposals and requests for the public key have failed since the last signature. */
+    public long failures() {
+        return last.map(Failure::inRow).orElse(0L);
+    }
+
+    LastAnswers withAnswer(
+            LinkId link,
+            PrivvalRequest request,
+            RequestOutcome outcome,
+            Optional<Reason> why,
+            Duration took,
+            Instant now) {
+        boolean unimportant = request instanceof PrivvalRequest.Ping
+                || (request instanceof PrivvalRequest.PubKey && outcome == RequestOutcome.SILENT);
+        if (unimportant) {
+            return this;
+        }
+        return switch (outcome) {
+            case SIGNED -> signed(RequestKind.of(request), took, now);
+            case REFUSED, SILENT -> failed(link, request, outcome == RequestOutcome.REFUSED, why.orElseThrow(), now);
+            // The node is on the link's chain now.
+            case PUBLIC_KEY ->
+                last.flatMap(Failure::otherChain).isPresent()
+                        ? new LastAnswers(signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE)
+                        : this;
+            case DROPPED, PONG -> this;
+        };
+    }
+
+    private LastAnswers signed(RequestKind kind, Duration took, Instant now) {
+        if (kind == RequestKind.RAW_BYTES) {
+            return new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits);
+        }
+        return new LastAnswers(
+                Optional.of(now),
+                took.compareTo(LATE) > 0 ? late + 1 : 0,
+                Optional.empty(),
+                kind == RequestKind.PROPOSAL ? Optional.empty() : proposal,
+                rawBytes,
+                Precommits.NONE);
+    }
+
+    private LastAnswers failed(LinkId link, PrivvalRequest request, boolean refused, Reason why, Instant now) {
+        RequestKind kind = RequestKind.of(request);
+        Optional<String> otherChain = link.isForAnotherChain(request)
+                ? Optional.of(((PrivvalRequest.OfChain) request).chainId())
+                : Optional.empty();
+        Failure failure = new Failure(now, refused, why, kind, 1, DecisionLog.position(request), otherChain);
+        if (kind == RequestKind.RAW_BYTES) {
+            return new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits);
+        }
+        return new LastAnswers(
+                signed,
+                late,
+                failure.after(last),
+                kind == RequestKind.PROPOSAL ? failure.after(proposal) : proposal,
+                rawBytes,
+                refused ? precommits.after(request) : precommits);
+    }
+}

@@ -1,0 +1,77 @@
+package io.raftkms.signer.signing.link;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.reason.Reason;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Receives the events of links, on their event loops: must not block. */
+public interface LinkEvents extends PhaseTimes {
+    default void stateChanged(LinkId link, LinkState from, LinkState to) {}
+
+    /**
+     * There is a verified signature for a request. It is sent right after this call, unless {@link #answered} reports
+     * it as dropped.
+     *
+     * @param key the key that signed
+     * @param took time from the complete request to the signature
+     */
+    default void signed(LinkId link, KeyId key, PrivvalRequest request, Signed signature, Duration took) {}
+
+    /**
+     * A request was answered, or ended without an answer.
+     *
+     * @param why the reason of a refusal, a silence or a dropped answer; otherwise empty
+     * @param took time from the complete request to the answer
+     */
+    default void answered(
+            LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {}
+
+    default void ended(LinkId link, CloseReason ending, Reason reason) {}
+
+    @Override
+    default void took(SigningPhase phase, long nanos) {}
+
+    /**
+     * Why a connection ended. Except for {@link #PEER_CLOSED} and {@link #CONNECTION_LOST}, this member ended it, by RST.
+     */
+    public enum CloseReason {
+        PEER_CLOSED,
+        /** The node reset the connection, or the operating system gave it up. */
+        CONNECTION_LOST,
+        /**
+         * An admitted link received nothing within the read timeout. A node sends a request or a ping every 3.4 s at the
+         * latest.
+         */
+        READ_TIMEOUT,
+        /** There is no leader. The node should try another member; this member connects again when it hears a leader. */
+        LACK_OF_LEADER,
+        /** The request could not be answered: the node will ask again, here or at another member. */
+        SILENCE,
+        /**
+         * The node violated the protocol: a bad frame, a bad message, or a new request before the last one was answered.
+         */
+        VIOLATION,
+        WRONG_NODE,
+        /** In mode leader: this member no longer leads. */
+        STEPPED_DOWN,
+        /** Another member is nearer to the node, and the node should use that one. */
+        OTHER_IS_NEARER,
+        /**
+         * The key of this link is not the enrolled one. If the node saw it, the node would take itself for another
+         * validator.
+         */
+        KEY_WITHHELD,
+        /** The node asked for a chain that this link does not have, but another member signs on: the node should ask that. */
+        CHAIN_OF_OTHERS,
+        /** The member is shutting down in the regular way, or the link was removed. */
+        STOPPED,
+        /** A defect in this program, logged with its stack trace. */
+        DEFECT
+    }
+}

@@ -1,0 +1,136 @@
+package io.raftkms.signer.signing.link;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.link.LastAnswers.Failure;
+import io.raftkms.signer.signing.reason.OlderReasons;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/**
+ * What is wrong on one link, as members and relays report it. The JSON form is final: fields may be added, but never
+ * changed or removed. Fields that are null are left out.
+ *
+ * @param errorCode the code of the link's last error; null if nothing is wrong with its connection
+ * @param last the latest vote, proposal or request for the public key that got no signature; null if a vote or proposal
+ *     was signed since
+ * @param proposal the latest proposal, if it got no signature, even if votes were signed since; otherwise null
+ * @param rawBytes the latest request for raw bytes, if it got no signature; otherwise null
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record LinkReasons(
+        String errorCode, UnsignedRequests last, UnsignedRequests proposal, UnsignedRequests rawBytes) {
+    public static final LinkReasons NONE = new LinkReasons(null, null, null, null);
+
+    static final Pattern PLAIN_CHAIN_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
+
+    /** What a node asks for. */
+    public enum RequestKind {
+        VOTE,
+        PROPOSAL,
+        RAW_BYTES,
+        PUBLIC_KEY;
+
+        static RequestKind of(PrivvalRequest request) {
+            if (request instanceof PrivvalRequest.Sign) {
+                return request instanceof PrivvalRequest.SignVote ? VOTE : PROPOSAL;
+            }
+            return request instanceof PrivvalRequest.PubKey ? PUBLIC_KEY : RAW_BYTES;
+        }
+
+        /** As in JSON: {@code raw_bytes}. */
+        public String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public static LinkReasons of(LinkStatus link, Instant now) {
+        LastAnswers answers = link.answers();
+        Function<Failure, UnsignedRequests> reported = failure -> new UnsignedRequests(
+                failure.why().code().word(),
+                failure.reason(),
+                failure.kind().word(),
+                failure.refused(),
+                failure.inRow(),
+                Math.max(0, Duration.between(failure.at(), now).toMillis()),
+                failure.asked().map(HeightRoundStep::toString).orElse(null),
+                failure.why().mark().map(HeightRoundStep::toString).orElse(null),
+                answers.precommits().onlyNil(),
+                failure.otherChain().orElse(null));
+        return new LinkReasons(
+                link.error().map(error -> error.code().word()).orElse(null),
+                answers.last().map(reported).orElse(null),
+                answers.proposal().map(reported).orElse(null),
+                answers.rawBytes().map(reported).orElse(null));
+    }
+
+    /** From the fields of a link's report that has no reasons, because an older release made it or passed it on. */
+    public static LinkReasons ofOlder(
+            String lastError, String lastAsked, long failures, Long failedMs, boolean refused, String sentence) {
+        String errorCode =
+                lastError == null ? null : OlderReasons.read(lastError).code().word();
+        if (failures == 0 || failedMs == null || sentence == null) {
+            return new LinkReasons(errorCode, null, null, null);
+        }
+        Reason reason = OlderReasons.read(sentence);
+        RequestKind kind = PositionText.read(lastAsked)
+                .map(at -> at.step() == Step.PROPOSAL ? RequestKind.PROPOSAL : RequestKind.VOTE)
+                .orElse(RequestKind.PUBLIC_KEY);
+        UnsignedRequests last = new UnsignedRequests(
+                reason.code().word(),
+                reason.sentence(),
+                kind.word(),
+                refused,
+                failures,
+                failedMs,
+                lastAsked,
+                reason.mark().map(HeightRoundStep::toString).orElse(null),
+                false,
+                OlderReasons.otherChain(sentence).orElse(null));
+        return new LinkReasons(errorCode, last, null, null);
+    }
+
+    /** Why the link's last connection or dial attempt ended; empty if nothing is wrong with its connection. */
+    public Optional<ReasonCode> error() {
+        return Optional.ofNullable(errorCode).map(ReasonCode::ofWord);
+    }
+
+    /** The same, with each text passed through a filter: for the report of a relay, which is not trusted. */
+    public LinkReasons filtered(UnaryOperator<String> plain) {
+        UnaryOperator<UnsignedRequests> request = said -> said == null
+                ? null
+                : new UnsignedRequests(
+                        said.reasonCode().word(),
+                        plain.apply(Objects.requireNonNullElse(
+                                said.sentence(), said.reasonCode().summary())),
+                        said.requestKind().word(),
+                        said.refused(),
+                        said.inRow(),
+                        Math.max(0, said.agoMs()),
+                        plain.apply(said.asked()),
+                        plain.apply(said.mark()),
+                        said.onlyNil(),
+                        said.otherChain());
+        return new LinkReasons(
+                error().map(ReasonCode::word).orElse(null),
+                request.apply(last),
+                request.apply(proposal),
+                request.apply(rawBytes));
+    }
+
+    /** The same, without the requests, once the cause of their failure has ended. */
+    public LinkReasons withoutFailures() {
+        return new LinkReasons(errorCode, null, null, null);
+    }
+}

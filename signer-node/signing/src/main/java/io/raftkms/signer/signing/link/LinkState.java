@@ -1,0 +1,35 @@
+package io.raftkms.signer.signing.link;
+
+import java.util.Locale;
+
+/** The state of a link; the table at {@link Link} shows the transitions. Reports show {@link #text()}. */
+public enum LinkState {
+    /** There is no connection: the link is dialing, or will dial after the redial pause. */
+    DIALING,
+    /** The node has accepted the connection from its queue; the handshake is not complete yet. */
+    HANDSHAKE,
+    /**
+     * Connected and silent: the connection is in the node's accept queue, or the node keeps it in reserve. This is
+     * healthy for any length of time.
+     */
+    PARKED,
+    /** The node has sent a request on this connection, and this member answers it. */
+    ADMITTED,
+    /**
+     * There is no connection, and the link does not dial before a leader is heard (in mode leader: before this member
+     * leads).
+     */
+    WAITING_FOR_LEADER,
+    /**
+     * There is no connection, and the link does not dial: this link's key is not, or not yet, known to be the right one
+     * to show.
+     */
+    WAITING_FOR_KEY,
+    /** Ended by {@link ValidatorLinks#close()}. */
+    CLOSED;
+
+    /** The name of the state in reports, in text and in JSON: {@code waiting-for-leader}. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

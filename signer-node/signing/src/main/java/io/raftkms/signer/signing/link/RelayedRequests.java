@@ -1,0 +1,146 @@
+package io.raftkms.signer.signing.link;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.signer.signing.leader.ClusterSignatureService;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.ForwardCodec;
+import io.raftkms.signer.signing.leader.ForwardFormatException;
+import io.raftkms.signer.signing.leader.LeaderRequest;
+import io.raftkms.signer.signing.leader.LeaderRequest.SigningRequest;
+import io.raftkms.signer.signing.leader.SignatureResult;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.leader.SignatureService;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.LinkSettings.RelayCopy;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+
+/**
+ * Answers the requests that relays send to this member, as if they had come over a link of its own that is named after
+ * the relay. The relay checks its node's requests, but is not trusted: everything is checked again. The first matching
+ * row applies.
+ *
+ * <pre>
+ * request                                        answer
+ * not well-formed                                none
+ * the relay is revoked                           refused by this member
+ * its certificate does not name the chain        refused by this member
+ * this member does not have the key on the chain refused by this member; another one may have it
+ * any other                                      that of {@link ClusterSignatureService}
+ * </pre>
+ */
+public final class RelayedRequests {
+    private final SignatureService signatures;
+    private final Function<String, Optional<String>> barred;
+    private final Predicate<KeyId> hasKey;
+    private final List<LinkEvents> events;
+    private final LongSupplier nanoTime;
+
+    /**
+     * @param barred why the relay of a name may not ask for anything; empty if it may
+     * @param hasKey whether this member's configuration has a key on a chain
+     * @param events each receives what became of every request
+     * @param nanoTime the monotonic clock of the signature service
+     */
+    public RelayedRequests(
+            SignatureService signatures,
+            Function<String, Optional<String>> barred,
+            Predicate<KeyId> hasKey,
+            List<LinkEvents> events,
+            LongSupplier nanoTime) {
+        this.signatures = signatures;
+        this.barred = barred;
+        this.hasKey = hasKey;
+        this.events = List.copyOf(events);
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * Answers one request; the result is the reply of the peer call.
+     *
+     * @param deadline what is left of the relay's hold time
+     */
+    public CompletableFuture<byte[]> sign(RelayCaller caller, byte[] bytes, Duration deadline) {
+        RelayIdentity relay = caller.identity();
+        LeaderRequest request;
+        RelayCopy copy;
+        try {
+            request = ForwardCodec.decodeRequest(bytes);
+            copy = new RelayCopy(caller.address(), ForwardCodec.decodeRelayInstance(bytes), request.validator());
+        } catch (ForwardFormatException e) {
+            return reply(
+                    new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the request is not valid: " + e.getMessage())));
+        }
+        Optional<Reason> refusal = barred.apply(relay.name())
+                .map(ReasonCode.RELAY_REVOKED::because)
+                .or(() -> whyNotFor(relay, request.key()));
+        if (refusal.isPresent()) {
+            return reply(Refused.byMember(refusal.get()));
+        }
+        // The node has been waiting since the relay received the request, perhaps for another member.
+        long waited = Math.max(0, HoldLimits.HOLD.minus(deadline).toNanos());
+        long receivedNanos = nanoTime.getAsLong() - waited;
+        LinkId link = new LinkId(request.key().chainId(), RelayIdentity.commonName(relay.name()), Optional.of(copy));
+        long connection = request instanceof SigningRequest signing ? signing.connection() : 0;
+        CompletableFuture<byte[]> reply = new CompletableFuture<>();
+        signatures
+                .sign(link.validator(), connection, request.key().publicKey(), request.request(), receivedNanos)
+                .thenAccept(result -> {
+                    Duration took = Duration.ofNanos(nanoTime.getAsLong() - receivedNanos);
+                    if (result instanceof Signed signed) {
+                        events.forEach(one -> one.signed(link, request.key(), request.request(), signed, took));
+                    }
+                    boolean awaited = reply.complete(ForwardCodec.encode(result));
+                    report(link, request.request(), result, awaited, took);
+                });
+        return reply;
+    }
+
+    private Optional<Reason> whyNotFor(RelayIdentity relay, KeyId key) {
+        if (!relay.chains().contains(key.chainId())) {
+            return Optional.of(ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), key.chainId()));
+        }
+        return hasKey.test(key)
+                ? Optional.empty()
+                : Optional.of(ReasonCode.KEY_NOT_CONFIGURED.because("this key", key.chainId()));
+    }
+
+    /** @param awaited false if the relay has its answer from another member, or has ended */
+    private void report(LinkId link, PrivvalRequest request, SignatureResult result, boolean awaited, Duration took) {
+        if (!awaited && result instanceof Unanswered) {
+            return;
+        }
+        RequestOutcome outcome;
+        Optional<Reason> why;
+        if (!awaited) {
+            outcome = RequestOutcome.DROPPED;
+            why = Optional.of(ReasonCode.NOT_AWAITED.because("the relay"));
+        } else if (result instanceof Refused refused) {
+            outcome = RequestOutcome.REFUSED;
+            why = Optional.of(refused.reason());
+        } else if (result instanceof Unanswered unanswered) {
+            outcome = RequestOutcome.SILENT;
+            why = Optional.of(unanswered.reason());
+        } else {
+            outcome = RequestOutcome.SIGNED;
+            why = Optional.empty();
+        }
+        events.forEach(one -> one.answered(link, request, outcome, why, took));
+    }
+
+    private static CompletableFuture<byte[]> reply(SignatureResult result) {
+        return CompletableFuture.completedFuture(ForwardCodec.encode(result));
+    }
+}

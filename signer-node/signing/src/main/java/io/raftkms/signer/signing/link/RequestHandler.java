@@ -1,0 +1,515 @@
+package io.raftkms.signer.signing.link;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.timeout.ReadTimeoutException;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.Delimited;
+import io.raftkms.protocol.privval.DelimitedReader;
+import io.raftkms.protocol.privval.MessageLengthException;
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.ReplyCodec;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.privval.RequestLimits;
+import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.secretconnection.NodeId;
+import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.leader.SignatureResult;
+import io.raftkms.signer.signing.leader.SignatureResult.Refused;
+import io.raftkms.signer.signing.leader.SignatureResult.Signed;
+import io.raftkms.signer.signing.leader.SignatureResult.Unanswered;
+import io.raftkms.signer.signing.link.LinkEvents.CloseReason;
+import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
+import io.raftkms.signer.signing.reason.Reason;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Handles the requests of a validator node on one connection: one request, one answer, in turn. A node never sends a
+ * request before it has the answer to the last one, so a second request is a violation. An answer belongs to its
+ * request and connection; it is dropped if either is gone. The first matching row applies.
+ *
+ * <pre>
+ * request                                       answer
+ * ping, a leader was heard                      pong
+ * ping, no leader                               RST at once
+ * of a chain that other members sign on         RST: the node should ask them
+ * public key, another chain                     RemoteSignerError
+ * raw bytes (tag 9): not allowed on the chain,
+ *   or not in Celestia's layout                 RemoteSignerError in tag 10
+ * vote, proposal or raw bytes: another chain,
+ *   malformed, above max_height                 RemoteSignerError in the matching response
+ * any of these, no key to show                  RST
+ * public key                                    from memory, with or without a leader
+ * vote, proposal or raw bytes                   asked of the signature service:
+ *   signed                                      signature and its timestamp
+ *   refused                                     RemoteSignerError in the matching response
+ *   unanswered                                  RST
+ * </pre>
+ *
+ * A RemoteSignerError is final for the node: the vote is lost. So the node gets one only if asking again, here or at
+ * another member, cannot help.
+ *
+ * <p>Everything here runs on the link's event loop. Connections are closed by RST, since the dialer sets SO_LINGER 0.
+ * After an RST the node turns to the next member one retry earlier than after a FIN.
+ */
+final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
+    static final String READ_TIMEOUT = "read-timeout";
+    private static final Duration AT_ONCE = Duration.ofSeconds(1);
+    /** CometBFT's own signer always sends this code; nodes only log it. */
+    private static final int ERROR_CODE = 0;
+
+    /** The node's log gets no advice of its own: only the status knows enough to give any. */
+    private static final String WHERE_TO_LOOK = "; raftkms cluster status says what to do";
+
+    private static final String SECOND_REQUEST = "a second request arrived before the answer to the first";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
+
+    private final LinkSettings settings;
+    private final LinkCollaborators member;
+    private final ConnectionOwner owner;
+    /** Identifies this connection among those of all members. */
+    private final long connection = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+
+    private ChannelHandlerContext context;
+    private long openedNanos;
+    private boolean everAsked;
+    private Outstanding outstanding;
+    private Optional<NodeId> peer = Optional.empty();
+    private boolean admitted;
+    private PendingClose departure;
+    private boolean resetDue;
+    private long answeredNanos;
+    private boolean answered;
+    private CloseReason ending = CloseReason.PEER_CLOSED;
+    private Reason reason = ReasonCode.NODE_CLOSED.because();
+
+    /** Receives reports of one connection for its link, on the link's event loop. */
+    interface ConnectionOwner {
+        /**
+         * The connection has reached the state {@code HANDSHAKE}, {@code PARKED} or {@code ADMITTED}.
+         *
+         * @param peer node id of the other side, once the node has proved it
+         */
+        void progressed(RequestHandler connection, LinkState state, Optional<NodeId> peer);
+
+        void received(PrivvalRequest request);
+
+        void answered(
+                RequestHandler connection,
+                PrivvalRequest request,
+                RequestOutcome outcome,
+                Optional<Reason> why,
+                Duration took);
+
+        /** The connection has ended; called once for every connection that called {@link #progressed}. */
+        void ended(RequestHandler connection, CloseReason ending, Reason reason);
+    }
+
+    /** A request that has no answer yet. Two of them are the same only if they are the same object. */
+    private static final class Outstanding {
+        private final PrivvalRequest request;
+        private final long receivedNanos;
+
+        private Outstanding(PrivvalRequest request, long receivedNanos) {
+            this.request = request;
+            this.receivedNanos = receivedNanos;
+        }
+
+        private Duration age() {
+            return Duration.ofNanos(System.nanoTime() - receivedNanos);
+        }
+    }
+
+    /** Why the connection will end, as soon as no request is outstanding and the last answer has reached the node. */
+    private record PendingClose(CloseReason why, Reason because) {}
+
+    /** The node sent something that no validator node sends, or is another one; the connection is closed by RST. */
+    static final class ViolationException extends Exception {
+        private static final long serialVersionUID = 1L;
+
+        private final CloseReason ending;
+        private final transient Reason reason;
+
+        ViolationException(CloseReason ending, Reason reason, Throwable cause) {
+            super(reason.sentence(), cause);
+            this.ending = ending;
+            this.reason = reason;
+        }
+
+        /** A violation of the protocol. */
+        ViolationException(String what, Throwable cause) {
+            this(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(what), cause);
+        }
+
+        /** Something else than the node's port for signers answers. */
+        static ViolationException wrongPort(String what) {
+            return new ViolationException(CloseReason.VIOLATION, ReasonCode.WRONG_PORT.because(what), null);
+        }
+    }
+
+    RequestHandler(LinkSettings settings, LinkCollaborators member, ConnectionOwner owner) {
+        this.settings = settings;
+        this.member = member;
+        this.owner = owner;
+    }
+
+    /** Decodes bytes to requests and encodes response bodies to bytes: length prefix, size limit, envelope. */
+    ChannelDuplexHandler codec() {
+        return new ChannelDuplexHandler() {
+            private final DelimitedReader reader = new DelimitedReader(RequestLimits.MAX_MESSAGE_BYTES);
+
+            @Override
+            public void channelRead(ChannelHandlerContext ctx, Object message) throws Exception {
+                long began = System.nanoTime();
+                ByteBuffer input = ByteBuffer.wrap(HandshakeHandler.readAndRelease((ByteBuf) message));
+                PrivvalRequest request;
+                try {
+                    Optional<byte[]> body = reader.read(input);
+                    if (body.isEmpty()) {
+                        return;
+                    }
+                    if (input.hasRemaining()) {
+                        // The node cannot have seen the answer to the first request.
+                        throw new ViolationException(SECOND_REQUEST, null);
+                    }
+                    request = RequestCodec.decode(body.get());
+                } catch (MessageLengthException bad) {
+                    throw new ViolationException("bad frame: " + bad.getMessage(), bad);
+                } catch (UndecodableMessageException bad) {
+                    throw new ViolationException("bad message: " + bad.getMessage(), bad);
+                }
+                took(SigningPhase.DECODE, began);
+                ctx.fireChannelRead(request);
+            }
+
+            @Override
+            public void write(ChannelHandlerContext ctx, Object body, ChannelPromise promise) {
+                ctx.write(Unpooled.wrappedBuffer(Delimited.frame((byte[]) body)), promise);
+            }
+        };
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext ctx) {
+        context = ctx;
+        openedNanos = System.nanoTime();
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext ctx) {
+        owner.progressed(this, LinkState.PARKED, peer);
+        ctx.fireChannelActive();
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+        if (event instanceof HandshakeHandler.Begun) {
+            owner.progressed(this, LinkState.HANDSHAKE, peer);
+        } else if (event instanceof HandshakeHandler.Established established) {
+            peer = Optional.of(established.peer());
+            owner.progressed(this, LinkState.PARKED, peer);
+        }
+        ctx.fireUserEventTriggered(event);
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext ctx, PrivvalRequest message) {
+        long receivedNanos = System.nanoTime();
+        everAsked = true;
+        if (ending != CloseReason.PEER_CLOSED) {
+            return; // the connection was just reset, so this request no longer counts
+        }
+        if (outstanding != null) {
+            reset(CloseReason.VIOLATION, ReasonCode.PROTOCOL_VIOLATION.because(SECOND_REQUEST));
+            return;
+        }
+        if (departure != null) {
+            reset(departure.why(), departure.because());
+            return;
+        }
+        if (!admitted) {
+            admitted = true;
+            // Set only now, since before its first request a node may rightly be silent for days.
+            long limit = member.timings().read().toMillis();
+            ctx.pipeline().addFirst(READ_TIMEOUT, new ReadTimeoutHandler(limit, TimeUnit.MILLISECONDS));
+            owner.progressed(this, LinkState.ADMITTED, peer);
+            if (ending != CloseReason.PEER_CLOSED) {
+                return; // the link has left the node to another member
+            }
+        }
+        // The configuration allows raw bytes, and thereby says which layout they have.
+        PrivvalRequest request = settings.rawBytes() && message instanceof PrivvalRequest.RawBytes raw
+                ? RequestCodec.celestia(raw).<PrivvalRequest>map(known -> known).orElse(raw)
+                : message;
+        owner.received(request);
+        outstanding = new Outstanding(request, receivedNanos);
+        answer(outstanding);
+    }
+
+    private void answer(Outstanding asked) {
+        PrivvalRequest request = asked.request;
+        if (request instanceof PrivvalRequest.Ping) {
+            if (member.watch().leaderHeard()) {
+                reply(asked, ReplyCodec.pong(), RequestOutcome.PONG, Optional.empty());
+            } else {
+                reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard, and the node sent a ping"));
+            }
+            return;
+        }
+        Optional<Reason> refusal = refusal(request);
+        if (refusal.isPresent()) {
+            // A mistyped chain id on one member must not cost votes that the others can sign.
+            if (settings.id().isForAnotherChain(request)
+                    && member.others().test(((PrivvalRequest.OfChain) request).chainId())) {
+                reset(CloseReason.CHAIN_OF_OTHERS, refusal.get());
+            } else {
+                refuse(asked, refusal.get());
+            }
+            return;
+        }
+        Optional<ConsensusPublicKey> key = member.signatures().publicKey(settings.chainId(), settings.name());
+        if (key.isEmpty()) {
+            reset(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
+        } else if (request instanceof PrivvalRequest.PubKey) {
+            reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
+        } else {
+            sign(asked, key.get());
+        }
+    }
+
+    /** Why this link answers a request with an error, whatever the cluster would say. */
+    private Optional<Reason> refusal(PrivvalRequest request) {
+        if (!(request instanceof PrivvalRequest.OfChain named)) {
+            return Optional.of(
+                    settings.rawBytes()
+                            ? ReasonCode.INVALID_REQUEST.because(
+                                    "these raw bytes are not in the layout of Celestia's nodes")
+                            : ReasonCode.RAW_BYTES_OFF.because(settings.chainId(), "this member"));
+        }
+        return fault(named)
+                .map(why -> request instanceof PrivvalRequest.PubKey
+                        ? why
+                        : why.adding("; asked for " + DecisionLog.describe(request)));
+    }
+
+    private Optional<Reason> fault(PrivvalRequest.OfChain request) {
+        if (!request.chainId().equals(settings.chainId())) {
+            return Optional.of(
+                    ReasonCode.WRONG_CHAIN.because(settings.chainId(), PrintableText.quote(request.chainId())));
+        }
+        Optional<String> violation = RequestLimits.violation(request);
+        if (violation.isPresent()) {
+            return violation.map(ReasonCode.INVALID_REQUEST::because);
+        }
+        long height = 0;
+        if (request instanceof PrivvalRequest.SignVote vote) {
+            height = vote.vote().height();
+        } else if (request instanceof PrivvalRequest.SignProposal proposal) {
+            height = proposal.proposal().height();
+        }
+        return settings.maxHeight().isPresent() && height > settings.maxHeight().getAsLong()
+                ? Optional.of(ReasonCode.ABOVE_MAX_HEIGHT.because(
+                        height, settings.maxHeight().getAsLong()))
+                : Optional.empty();
+    }
+
+    private void sign(Outstanding asked, ConsensusPublicKey key) {
+        CompletableFuture<SignatureResult> result =
+                member.signatures().sign(settings.name(), connection, key, asked.request, asked.receivedNanos);
+        result.whenComplete((signature, failure) -> {
+            long signedNanos = System.nanoTime();
+            context.executor().execute(() -> {
+                if (failure != null) {
+                    LOG.error("[{}] signing failed unexpectedly", settings.id(), failure);
+                }
+                conclude(
+                        asked,
+                        key,
+                        failure == null
+                                ? signature
+                                : new Unanswered(ReasonCode.DEFECT.because(PlainCause.of(failure))));
+                took(SigningPhase.WRITE, signedNanos);
+            });
+        });
+    }
+
+    private void conclude(Outstanding asked, ConsensusPublicKey key, SignatureResult result) {
+        if (result instanceof Signed signed) {
+            KeyId id = new KeyId(settings.chainId(), key);
+            member.events().forEach(events -> events.signed(settings.id(), id, asked.request, signed, asked.age()));
+        }
+        if (outstanding != asked) {
+            if (!(result instanceof Unanswered)) {
+                owner.answered(
+                        this,
+                        asked.request,
+                        RequestOutcome.DROPPED,
+                        Optional.of(ReasonCode.NOT_AWAITED.because("the node")),
+                        asked.age());
+            }
+        } else if (result instanceof Signed signed) {
+            reply(asked, encode(asked.request, signed), RequestOutcome.SIGNED, Optional.empty());
+        } else if (result instanceof Refused refused) {
+            refuse(asked, refused.reason());
+        } else {
+            CloseReason why = member.watch().leaderHeard() ? CloseReason.SILENCE : CloseReason.LACK_OF_LEADER;
+            reset(why, ((Unanswered) result).reason());
+        }
+    }
+
+    private void took(SigningPhase phase, long began) {
+        long nanos = System.nanoTime() - began;
+        member.events().forEach(events -> events.took(phase, nanos));
+    }
+
+    private static byte[] encode(PrivvalRequest request, Signed signed) {
+        if (request instanceof PrivvalRequest.SignRawBytes) {
+            return ReplyCodec.rawBytes(signed.signature());
+        }
+        return request instanceof PrivvalRequest.SignProposal
+                ? ReplyCodec.proposal(signed.signature(), signed.timestamp())
+                : ReplyCodec.vote(signed.signature(), signed.timestamp(), signed.extensionSignature());
+    }
+
+    private void refuse(Outstanding asked, Reason why) {
+        String description = why.sentence() + WHERE_TO_LOOK;
+        byte[] body;
+        if (asked.request instanceof PrivvalRequest.SignVote) {
+            body = ReplyCodec.voteError(ERROR_CODE, description);
+        } else if (asked.request instanceof PrivvalRequest.SignProposal) {
+            body = ReplyCodec.proposalError(ERROR_CODE, description);
+        } else if (asked.request instanceof PrivvalRequest.PubKey) {
+            body = ReplyCodec.pubKeyError(description);
+        } else {
+            body = ReplyCodec.rawBytesError(ERROR_CODE, description);
+        }
+        reply(asked, body, RequestOutcome.REFUSED, Optional.of(why));
+    }
+
+    private void reply(Outstanding asked, byte[] body, RequestOutcome outcome, Optional<Reason> why) {
+        finish(asked, outcome, why);
+        // Without this listener, a failed write would go unnoticed, and the node would wait for its own 5 s deadline.
+        context.writeAndFlush(body).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
+        answered = true;
+        answeredNanos = context.executor().ticker().nanoTime();
+        if (departure != null) {
+            resetOnceDelivered();
+        }
+    }
+
+    private void finish(Outstanding asked, RequestOutcome outcome, Optional<Reason> why) {
+        outstanding = null;
+        owner.answered(this, asked.request, outcome, why, asked.age());
+    }
+
+    /**
+     * Whether the connection ended at once and without a request. A node that takes a connection out of its queue keeps
+     * it; one that closes it later has restarted.
+     */
+    boolean wasTurnedAway() {
+        return !everAsked && System.nanoTime() - openedNanos < AT_ONCE.toNanos();
+    }
+
+    /** True while no request waits for its answer. */
+    boolean isIdle() {
+        return outstanding == null;
+    }
+
+    /** Ends the connection after the outstanding answer, if any; new requests are not answered. */
+    void closeWhenIdle(CloseReason why, Reason because) {
+        if (departure == null) {
+            departure = new PendingClose(why, because);
+        }
+        if (outstanding == null) {
+            resetOnceDelivered();
+        }
+    }
+
+    /** As {@link #closeWhenIdle}, because the member ends. */
+    void drain() {
+        closeWhenIdle(CloseReason.STOPPED, ReasonCode.STOPPED.because());
+    }
+
+    /**
+     * Ends the connection now, without an answer to an outstanding request. An answer that was just sent still gets the
+     * time to arrive.
+     */
+    void closeNow(CloseReason why, Reason because) {
+        if (outstanding == null) {
+            closeWhenIdle(why, because);
+        } else {
+            reset(why, because);
+        }
+    }
+
+    /**
+     * Resets the connection after the linger time. An earlier reset could discard the last answer on its way, here or
+     * at the node.
+     */
+    private void resetOnceDelivered() {
+        long since = context.executor().ticker().nanoTime() - answeredNanos;
+        long left = member.timings().linger().toNanos() - since;
+        if (!answered || left <= 0) {
+            reset(departure.why(), departure.because());
+        } else if (!resetDue) {
+            resetDue = true;
+            context.executor().schedule(() -> reset(departure.why(), departure.because()), left, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    /** Closes the connection by RST. If this is called several times, the first reason counts. */
+    void reset(CloseReason why, Reason because) {
+        if (ending == CloseReason.PEER_CLOSED) {
+            ending = why;
+            reason = because;
+        }
+        if (outstanding != null) {
+            finish(outstanding, RequestOutcome.SILENT, Optional.of(because));
+        }
+        context.close();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        if (outstanding != null) {
+            finish(outstanding, RequestOutcome.SILENT, Optional.of(reason));
+        }
+        owner.ended(this, ending, reason);
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof ReadTimeoutException) {
+            reset(
+                    CloseReason.READ_TIMEOUT,
+                    ReasonCode.NODE_SILENT.because(member.timings().read().toSeconds()));
+        } else if (cause instanceof ViolationException violation) {
+            reset(violation.ending, violation.reason);
+        } else if (cause instanceof IOException) {
+            reset(CloseReason.CONNECTION_LOST, ReasonCode.CONNECTION_LOST.because(PlainCause.of(cause)));
+        } else {
+            LOG.error("[{}] unexpected failure on the link", settings.id(), cause);
+            reset(CloseReason.DEFECT, ReasonCode.DEFECT.because(PlainCause.of(cause)));
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.raftkms.signer.signing.link;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
+import io.raftkms.signer.signing.reason.PositionText;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import io.raftkms.signer.signing.reason.Situation;
+import java.util.Arrays;
+import java.util.Optional;
+
+/**
+ * A request that got no signature.
+ *
+ * @param code the {@link ReasonCode#word}
+ * @param sentence what happened, without advice
+ * @param kind the {@link RequestKind#word}
+ * @param refused false if there was no answer, and the node asks again
+ * @param inRow how many such requests in a row got no signature
+ * @param agoMs time since this one
+ * @param asked its h/r/s; null for raw bytes and the public key
+ * @param mark the h/r/s against which the rule refused it; null for other reasons
+ * @param onlyNil whether the node keeps voting for nil, so that its requests do not confirm a mark
+ * @param otherChain the chain that it named; null if that is the chain of the link, or no plain chain id
+ */
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record UnsignedRequests(
+        String code,
+        String sentence,
+        String kind,
+        boolean refused,
+        long inRow,
+        long agoMs,
+        String asked,
+        String mark,
+        boolean onlyNil,
+        String otherChain) {
+    /** A node or a relay chooses the other chain, and advice puts it into a command. */
+    public UnsignedRequests {
+        otherChain = otherChain != null
+                        && LinkReasons.PLAIN_CHAIN_ID.matcher(otherChain).matches()
+                ? otherChain
+                : null;
+    }
+
+    public ReasonCode reasonCode() {
+        return ReasonCode.ofWord(code);
+    }
+
+    /** A kind that only a newer release knows counts as a vote. */
+    public RequestKind requestKind() {
+        return Arrays.stream(RequestKind.values())
+                .filter(known -> known.word().equals(kind))
+                .findFirst()
+                .orElse(RequestKind.VOTE);
+    }
+
+    public Situation.Request request() {
+        return new Situation.Request(
+                PositionText.read(asked), PositionText.read(mark), onlyNil, Optional.ofNullable(otherChain));
+    }
+
+    /** What the operator should do about this request. */
+    public String advice(Situation situation) {
+        return reasonCode().advice(situation.about(request()));
+    }
+}

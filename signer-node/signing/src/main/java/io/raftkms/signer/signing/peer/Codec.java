@@ -1,0 +1,23 @@
+package io.raftkms.signer.signing.peer;
+
+import java.util.function.Function;
+
+/**
+ * How a request or a reply of a {@link PeerCall} is written as bytes, and read again.
+ *
+ * @param writer returns the bytes of a value
+ * @param reader throws {@link IllegalArgumentException} if the bytes are no such value
+ */
+public record Codec<T>(Function<T, byte[]> writer, Function<byte[], T> reader) {
+    byte[] write(T value) {
+        return writer.apply(value);
+    }
+
+    T read(byte[] bytes) {
+        try {
+            return reader.apply(bytes);
+        } catch (IllegalArgumentException e) {
+            throw new UnreadableException(e);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.raftkms.signer.signing.reason;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The facts from which {@link ReasonCode#advice} is built.
+ *
+ * @param configuration the configuration file of the member that gives the advice, ready to be pasted into a shell
+ * @param holder the process that has the link
+ * @param haltedAt the height that the chain is trying to decide, if the chain is halted: RPC shows it, or the node was
+ *     refused and has not asked since
+ */
+public record Situation(
+        String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt, Request request) {
+    /**
+     * The process that has a link, seen from the member that gives the advice.
+     *
+     * @param chains for a relay, the chains that its certificate names, as far as they are known
+     */
+    public record Holder(HolderKind kind, String name, List<String> chains) {
+        public Holder(HolderKind kind, String name) {
+            this(kind, name, List.of());
+        }
+
+        @Override
+        public String toString() {
+            return (kind == HolderKind.RELAY ? "relay " : "member ") + name;
+        }
+    }
+
+    /**
+     * What is known about the request that got no signature.
+     *
+     * @param asked its position; empty for raw bytes and the public key
+     * @param mark the position against which the rule refused it
+     * @param onlyNil whether the node's recent votes were mostly for nil, so that they do not confirm a mark
+     * @param otherChain the chain that it named, if that is not the chain of the link
+     */
+    public record Request(
+            Optional<HeightRoundStep> asked,
+            Optional<HeightRoundStep> mark,
+            boolean onlyNil,
+            Optional<String> otherChain) {
+        public static final Request NONE = new Request(Optional.empty(), Optional.empty(), false, Optional.empty());
+    }
+
+    /** Without a request, as for the error of a link. */
+    public Situation(String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt) {
+        this(chainId, configuration, holder, rpc, haltedAt, Request.NONE);
+    }
+
+    public Situation about(Request refused) {
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, refused);
+    }
+
+    /** A command for the member that gives the advice. */
+    String command(String name) {
+        return "raftkms " + name + " -c " + configuration;
+    }
+
+    /** As {@link #command}, for this chain. */
+    String chainCommand(String name) {
+        return command(name) + " --chain-id " + chainId;
+    }
+
+    /** Says where to make a change to the link's table, and how to apply it. */
+    String inLinkTable(String change) {
+        return change
+                + switch (holder.kind()) {
+                    case THIS_MEMBER -> " in " + configuration + ", then run: " + command("reload");
+                    case OTHER_MEMBER -> " in the raftkms.toml of " + holder + ", then run raftkms reload there";
+                    case RELAY -> " in the relay.toml of " + holder + ", then restart the relay";
+                };
+    }
+}

@@ -1,0 +1,177 @@
+package io.raftkms.signer.signing.threshold;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.threshold.FrostCommitment;
+import io.raftkms.protocol.threshold.FrostNonces;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The first round of FROST, done before a vote is asked for: with each partner, this member exchanges commitments for the
+ * next signatures, and both check them. Safe for several threads.
+ */
+final class CommitmentStock {
+    /** Half of it lasts for a proposal, two votes and an extension. */
+    private static final int ON_LEADER = 8;
+    /** For self-tests, and for the first votes after an election. */
+    private static final int ON_FOLLOWER = 4;
+    /** A commitment is not used after this, well before its nonces expire. */
+    private static final Duration LIFE = ShareGiving.NONCE_LIFE.minusSeconds(3);
+    /** Commitments of this age are replaced. */
+    private static final Duration RENEW_AFTER = LIFE.minusSeconds(2);
+
+    /** A partner's commitment, and the nonces of this member whose commitment the partner has got for it. */
+    record Pair(FrostCommitment theirs, Drawn own) {}
+
+    /** @param lapses the partner's when the pair was asked for: a reply can arrive after its sender has restarted */
+    private record Stocked(Pair pair, long askedNanos, long lapses) {}
+
+    private static final class OfPartner {
+        final Deque<Stocked> stock = new ArrayDeque<>();
+        final Deque<CompletableFuture<Pair>> waiting = new ArrayDeque<>();
+        boolean fetching;
+    }
+
+    private final Partners partners;
+    private final Surroundings around;
+    private final Map<MemberId, OfPartner> byPartner = new HashMap<>();
+
+    CommitmentStock(Partners partners, Surroundings around) {
+        this.partners = partners;
+        this.around = around;
+    }
+
+    /** Takes a pair, which nobody else gets. If none is left, that takes a round trip. */
+    CompletableFuture<Pair> take(MemberId other, KeyShare own) {
+        CompletableFuture<Pair> taken = new CompletableFuture<>();
+        synchronized (this) {
+            OfPartner partner = usable(other);
+            if (!partner.stock.isEmpty()) {
+                return CompletableFuture.completedFuture(partner.stock.remove().pair);
+            }
+            partner.waiting.add(taken);
+        }
+        refill(other, own);
+        return taken;
+    }
+
+    /** Fetches commitments if a signature waits for one, or if half of the stock is used up or old. */
+    void refill(MemberId other, KeyShare own) {
+        int full = around.member().leadership().ready() ? ON_LEADER : ON_FOLLOWER;
+        List<CompletableFuture<Pair>> served = new ArrayList<>();
+        int count;
+        synchronized (this) {
+            OfPartner partner = usable(other);
+            int young = (int) partner.stock.stream()
+                    .filter(one -> !isOlder(one, RENEW_AFTER))
+                    .count();
+            if (partner.fetching || (young > full / 2 && partner.waiting.isEmpty())) {
+                return;
+            }
+            partner.fetching = true;
+            while (!partner.waiting.isEmpty() && served.size() < ShareGiving.MOST_AT_ONCE - 1) {
+                served.add(partner.waiting.remove());
+            }
+            // A signature that waits should not wait for a whole stock to be drawn.
+            count = served.isEmpty() ? full - young : served.size() + 1;
+        }
+        CompletableFuture<?> unused = exchange(other, own, count)
+                .whenComplete((pairs, failure) -> fetched(other, own, served, pairs, failure));
+    }
+
+    private CompletableFuture<List<Stocked>> exchange(MemberId other, KeyShare own, int count) {
+        long asked = around.nanoTime().getAsLong();
+        long lapses = partners.lapses(other);
+        return CompletableFuture.supplyAsync(() -> draw(own, count), around.ahead())
+                .thenCompose(drawn -> partners.offer(
+                                other,
+                                drawn.stream()
+                                        .map(one -> one.nonces().commitment().bytes())
+                                        .toList())
+                        .thenApplyAsync(reply -> paired(other, reply, drawn), around.ahead()))
+                .thenApply(pairs -> pairs.stream()
+                        .map(pair -> new Stocked(pair, asked, lapses))
+                        .toList());
+    }
+
+    private List<Drawn> draw(KeyShare own, int count) {
+        return Stream.generate(() -> new Drawn(
+                        FrostNonces.draw(own, around.random()), around.clock().millis()))
+                .limit(count)
+                .toList();
+    }
+
+    private static List<Pair> paired(MemberId from, Reply reply, List<Drawn> drawn) {
+        ShareRefusal.unless(reply.getCommitmentsCount() == drawn.size(), from.name() + ": it offers no commitments");
+        try {
+            return IntStream.range(0, drawn.size())
+                    .mapToObj(i -> new Pair(
+                            FrostCommitment.of(reply.getHolding().getIndex(), reply.getCommitments(i)), drawn.get(i)))
+                    .toList();
+        } catch (IllegalArgumentException e) {
+            throw new ShareRefusal(from.name() + ": it sent a commitment that is not valid");
+        }
+    }
+
+    /**
+     * Those that began to wait after the call was made do not share its failure, and get no commitment from before a lapse.
+     *
+     * @param served those that waited when the call was made
+     */
+    private void fetched(
+            MemberId other,
+            KeyShare own,
+            List<CompletableFuture<Pair>> served,
+            List<Stocked> pairs,
+            Throwable failure) {
+        Map<CompletableFuture<Pair>, Pair> answers = new LinkedHashMap<>();
+        boolean again;
+        synchronized (this) {
+            OfPartner partner = usable(other);
+            partner.fetching = false;
+            if (failure == null) {
+                Iterator<Stocked> fresh = pairs.iterator();
+                served.forEach(one -> answers.put(one, fresh.next().pair));
+                partner.stock.removeIf(one -> isOlder(one, RENEW_AFTER));
+                fresh.forEachRemaining(partner.stock::add);
+            }
+            while (!partner.waiting.isEmpty() && !usable(other).stock.isEmpty()) {
+                answers.put(partner.waiting.remove(), partner.stock.remove().pair);
+            }
+            again = !answers.isEmpty() || !partner.waiting.isEmpty();
+        }
+        answers.forEach(CompletableFuture::complete);
+        if (failure != null) {
+            served.forEach(one -> one.completeExceptionally(failure));
+        }
+        if (again) {
+            refill(other, own);
+        }
+    }
+
+    private OfPartner usable(MemberId other) {
+        OfPartner partner = byPartner.computeIfAbsent(other, any -> new OfPartner());
+        long lapses = partners.lapses(other);
+        partner.stock.removeIf(one -> one.lapses != lapses || isOlder(one, LIFE));
+        return partner;
+    }
+
+    private boolean isOlder(Stocked one, Duration age) {
+        return around.nanoTime().getAsLong() - one.askedNanos > age.toNanos();
+    }
+}

@@ -1,0 +1,239 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.rule.RecentReservations;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.zip.CRC32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * For each key, how far this member's ledger has ever got, and the hashes of its last reservations, in {@code
+ * data/given-shares/}. The record only moves up.
+ *
+ * <p>Raft believes its leader. A leader under an intruder's control could send a forged snapshot or lower a mark, and then
+ * ask for other bytes at an old position. This record still refuses them. It is written before a share is computed, so it
+ * survives the end of the process. A second copy in the same file is forced to disk every few seconds, and counts if a
+ * power failure has torn the first. Without either, the record begins anew from the ledger.
+ */
+final class GivenShares implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(GivenShares.class);
+
+    /** More than the ledger keeps, so that a member can sign again whatever the ledger allows to be reused. */
+    static final int CAPACITY = 2 * RecentReservations.CAPACITY;
+
+    private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES + 1;
+    /** A checksum, the accepted lowering, the floor, a count, and the positions with their hashes. */
+    private static final int COPY_BYTES =
+            2 * Long.BYTES + POSITION_BYTES + 1 + CAPACITY * (POSITION_BYTES + Sha256.BYTES);
+
+    /** Where the second copy begins: in a page of its own. */
+    static final int SECOND_COPY = 4096;
+
+    private final Path directory;
+    private final Map<KeyId, OfKey> keys = new HashMap<>();
+
+    private static final class OfKey {
+        final RandomAccessFile file;
+        final NavigableMap<HeightRoundStep, ByteString> hashes = new TreeMap<>();
+        /** At or below this, only the reservations with these hashes are signed. */
+        HeightRoundStep floor = HeightRoundStep.ZERO;
+        /** The log index of the last lowering that the operator has accepted here. */
+        long acceptedLowering;
+
+        boolean written = true;
+        boolean forced = true;
+
+        OfKey(RandomAccessFile file) {
+            this.file = file;
+        }
+    }
+
+    GivenShares(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Whether a share may be given for the reservation with this hash, which the state has. If so, that is recorded. */
+    synchronized boolean allows(KeyState state, HeightRoundStep at, ByteString sha256) throws IOException {
+        return sha256.equals(follow(state).hashes.get(at));
+    }
+
+    /**
+     * Takes over what is new in the ledger, also if others have signed it: a leader chooses its partners, and could keep a
+     * member's record empty.
+     *
+     * @return the highest position that this member knows of
+     */
+    synchronized HeightRoundStep keepUp(KeyState state) throws IOException {
+        return follow(state).floor;
+    }
+
+    private OfKey follow(KeyState state) throws IOException {
+        OfKey given = of(state.key());
+        for (Reservation one : state.recent().ascending()) {
+            if (one.at().compareTo(given.floor) > 0
+                    && state.guessAt(one.at()).isEmpty()
+                    && !given.hashes.containsKey(one.at())) {
+                given.hashes.put(one.at(), sha256(one.signBytes()));
+                given.written = false;
+            }
+        }
+        return raised(given, state.mark());
+    }
+
+    /** Refuses new reservations up to a position that another member has reached. */
+    synchronized void raise(KeyId key, HeightRoundStep to) throws IOException {
+        raised(of(key), to);
+    }
+
+    private static OfKey raised(OfKey given, HeightRoundStep to) throws IOException {
+        HeightRoundStep floor = Collections.max(List.of(given.floor, to));
+        while (given.hashes.size() > CAPACITY) {
+            floor = Collections.max(List.of(floor, given.hashes.pollFirstEntry().getKey()));
+        }
+        if (!given.written || !floor.equals(given.floor)) {
+            given.floor = floor;
+            given.written = false;
+            write(given, 0);
+            given.written = true;
+            given.forced = false;
+        }
+        return given;
+    }
+
+    /** Writes the second copy of every record that has changed, and forces it to disk. Signatures do not wait for it. */
+    void force() throws IOException {
+        List<RandomAccessFile> changed = new ArrayList<>();
+        synchronized (this) {
+            for (OfKey given : keys.values()) {
+                if (!given.forced) {
+                    write(given, SECOND_COPY);
+                    given.forced = true;
+                    changed.add(given.file);
+                }
+            }
+        }
+        for (RandomAccessFile file : changed) {
+            file.getFD().sync();
+        }
+    }
+
+    /** Whether this record refuses what the ledger allows, because the mark was lowered below it. */
+    synchronized boolean standsAgainstLowering(KeyState state) throws IOException {
+        OfKey given = follow(state);
+        return state.lowering()
+                        .filter(lowering -> lowering.index() > given.acceptedLowering)
+                        .isPresent()
+                && (given.floor.compareTo(state.mark()) > 0
+                        || !hashAt(state, state.mark()).equals(Optional.ofNullable(given.hashes.get(state.mark()))));
+    }
+
+    private static Optional<ByteString> hashAt(KeyState state, HeightRoundStep at) {
+        return state.recent().at(at).map(reserved -> sha256(reserved.signBytes()));
+    }
+
+    static ByteString sha256(ByteString bytes) {
+        return ByteString.copyFrom(Sha256.of(bytes.toByteArray()));
+    }
+
+    /** Goes back to the state's lowered mark, on the word of this member's operator. Does nothing if there is no need. */
+    synchronized void acceptLowering(KeyState state) throws IOException {
+        if (standsAgainstLowering(state)) {
+            Lowering lowering = state.lowering().orElseThrow();
+            OfKey given = of(state.key());
+            given.hashes.tailMap(lowering.to(), false).clear();
+            given.floor = Collections.min(List.of(given.floor, lowering.to()));
+            given.acceptedLowering = lowering.index();
+            given.written = false;
+            follow(state);
+        }
+    }
+
+    private OfKey of(KeyId key) throws IOException {
+        OfKey given = keys.get(key);
+        if (given == null) {
+            if (!Files.isDirectory(directory)) {
+                DurableFiles.createDirectory(directory);
+            }
+            Path path = directory.resolve(
+                    Sha256.hex((key.publicKey().hex() + key.chainId()).getBytes(StandardCharsets.UTF_8)));
+            if (Files.notExists(path)) {
+                DurableFiles.create(path, new byte[0]);
+            }
+            byte[] content = Files.readAllBytes(path);
+            given = new OfKey(new RandomAccessFile(path.toFile(), "rw"));
+            if (content.length > 0 && !read(content, 0, given) && !read(content, SECOND_COPY, given)) {
+                LOG.warn("{} is damaged, and begins anew from the ledger", path);
+            }
+            keys.put(key, given);
+        }
+        return given;
+    }
+
+    private static boolean read(byte[] file, int offset, OfKey given) {
+        byte[] content = Arrays.copyOfRange(Arrays.copyOf(file, SECOND_COPY + COPY_BYTES), offset, offset + COPY_BYTES);
+        ByteBuffer bytes = ByteBuffer.wrap(content);
+        if (bytes.getLong() != checksum(content)) {
+            return false;
+        }
+        given.acceptedLowering = bytes.getLong();
+        given.floor = position(bytes);
+        for (int left = bytes.get(); left > 0; left--) {
+            given.hashes.put(position(bytes), ByteString.copyFrom(bytes, Sha256.BYTES));
+        }
+        return true;
+    }
+
+    private static void write(OfKey given, int offset) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES).putLong(0).putLong(given.acceptedLowering);
+        put(bytes, given.floor).put((byte) given.hashes.size());
+        given.hashes.forEach((at, hash) -> hash.copyTo(put(bytes, at)));
+        bytes.putLong(0, checksum(bytes.array()));
+        given.file.seek(offset);
+        given.file.write(bytes.array());
+    }
+
+    private static HeightRoundStep position(ByteBuffer bytes) {
+        return new HeightRoundStep(bytes.getLong(), bytes.getInt(), Step.ofNumber(bytes.get()));
+    }
+
+    private static ByteBuffer put(ByteBuffer bytes, HeightRoundStep at) {
+        return bytes.putLong(at.height()).putInt(at.round()).put((byte)
+                at.step().number());
+    }
+
+    private static long checksum(byte[] content) {
+        CRC32 crc = new CRC32();
+        crc.update(content, Long.BYTES, content.length - Long.BYTES);
+        return crc.getValue();
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        for (OfKey given : keys.values()) {
+            given.file.close();
+        }
+    }
+}

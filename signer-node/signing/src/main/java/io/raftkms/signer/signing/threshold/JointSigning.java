@@ -1,0 +1,444 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.threshold.FrostCommitment;
+import io.raftkms.protocol.threshold.FrostNonces;
+import io.raftkms.protocol.threshold.FrostSession;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.threshold.CommitmentStock.Pair;
+import io.raftkms.signer.signing.threshold.Partners.Circle;
+import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the signatures of one threshold key together with other members, usually on the leader:
+ *
+ * <ol>
+ *   <li>It chooses as few partners as the threshold needs: first those that have the log entry already, then the nearest.
+ *   <li>It takes a commitment of each, and nonces of its own, from the {@link CommitmentStock}, and asks each for its
+ *       signature share. The same call tells them of the commit.
+ *   <li>Meanwhile {@link ShareRule} admits the bytes on this member, as it does on the others.
+ *   <li>If one fails or takes too long, it asks other partners at once, with new nonces from everybody.
+ *   <li>When all partners of one try have answered, it adds its own share and verifies the sum. It does that for one try
+ *       after the other, so only one signature comes into being.
+ * </ol>
+ */
+final class JointSigning {
+    private static final Logger LOG = LoggerFactory.getLogger(JointSigning.class);
+
+    /** Signatures that are returned again: more than the ledger's reservations and their extensions, on a few chains. */
+    private static final int REMEMBERED = 256;
+    /** A second chance is for a partner that has only lost its nonces. */
+    private static final int TRIES_OF_A_PARTNER = 2;
+    /** After this time and two round trips, other partners are asked too. */
+    private static final Duration PATIENCE = Duration.ofMillis(25);
+
+    private final ConsensusPublicKey key;
+    private final Partners partners;
+    private final ShareRule rule;
+    private final Surroundings around;
+    private final CommitmentStock stock;
+    private final Map<ByteString, CompletableFuture<ByteString>> remembered = new LinkedHashMap<>();
+
+    JointSigning(ConsensusPublicKey key, Partners partners, ShareRule rule, Surroundings around) {
+        this.key = key;
+        this.stock = new CommitmentStock(partners, around);
+        this.partners = partners;
+        this.rule = rule;
+        this.around = around;
+    }
+
+    /** As {@link ConsensusKey#sign}. Every signature differs, so the first one of a vote is kept and returned again. */
+    CompletableFuture<ByteString> sign(
+            ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+        Signing signing = new Signing(own, bytes, deadline, verifies);
+        if (CanonicalMessage.parse(bytes).isPresent()) {
+            ByteString hash = GivenShares.sha256(bytes);
+            synchronized (remembered) {
+                CompletableFuture<ByteString> first = remembered.get(hash);
+                if (first != null && !first.isCompletedExceptionally()) {
+                    return first;
+                }
+                remembered.put(hash, signing.result);
+                if (remembered.size() > REMEMBERED) {
+                    remembered.remove(remembered.keySet().iterator().next());
+                }
+            }
+        }
+        signing.begin();
+        return signing.result;
+    }
+
+    /** Keeps commitments in stock with every partner that answers. */
+    void prepare(ShareKeyFile own) {
+        for (Circle circle : partners.circles(own.shares())) {
+            circle.others().keySet().stream()
+                    .filter(other -> partners.trouble(other).isEmpty())
+                    .forEach(other -> stock.refill(other, circle.own()));
+        }
+    }
+
+    /** Why the key does not sign, or has fewer partners than it should, for each other member. */
+    List<String> obstacles(ShareKeyFile own) {
+        List<Circle> circles = partners.circles(own.shares());
+        List<String> obstacles = new ArrayList<>();
+        for (MemberId other : partners.others()) {
+            Holding holding = partners.holding(other).orElse(Holding.getDefaultInstance());
+            String why = partners.trouble(other);
+            if (why.isEmpty() && holding.getPublicSharesCount() == 0) {
+                why = holding.getKind() == Holding.Kind.WHOLE_KEY ? "it has the whole key" : "it has no share";
+            } else if (why.isEmpty()
+                    && circles.stream().noneMatch(circle -> circle.others().containsKey(other))) {
+                why = "its share does not fit, or too few others do";
+            }
+            if (!why.isEmpty()) {
+                obstacles.add(other.name() + ": " + why);
+            }
+        }
+        return obstacles;
+    }
+
+    /** One signature, with all its tries. */
+    private final class Signing {
+        final CompletableFuture<ByteString> result = new CompletableFuture<>();
+
+        private final ShareKeyFile own;
+        private final ByteString bytes;
+        private final Predicate<ByteString> verifies;
+        private final Subject subject;
+        private final long appliedIndex = around.applied().get();
+        private final long endNanos;
+        private final Set<MemberId> busy = new HashSet<>();
+        private final Map<MemberId, Integer> failures = new HashMap<>();
+        private final Set<String> reasons = new LinkedHashSet<>();
+        /** Is held while this member adds its share. */
+        private final Object completing = new Object();
+
+        private boolean wantsTry = true;
+        private boolean askedAll;
+        /** Tries and questions that have not ended yet. */
+        private int open;
+
+        Signing(ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+            this.own = own;
+            this.verifies = verifies;
+            this.bytes = bytes;
+            this.subject = ShareRule.subjectOf(bytes);
+            this.endNanos = around.nanoTime().getAsLong() + deadline.toNanos();
+        }
+
+        private Duration left() {
+            return Duration.ofNanos(endNanos - around.nanoTime().getAsLong());
+        }
+
+        /** The caller may be the thread that applies the log, which must not wait for any of this. */
+        void begin() {
+            CompletableFuture<?> unused = result.orTimeout(left().toNanos(), TimeUnit.NANOSECONDS);
+            run(() -> {
+                if (own.shares().isEmpty()) {
+                    throw new ShareRefusal(ShareStatus.noShare(around.member().self(), own));
+                }
+                goOn();
+            });
+        }
+
+        private void run(Runnable step) {
+            try {
+                around.signing().execute(() -> runHere(step));
+            } catch (RejectedExecutionException closing) {
+                result.completeExceptionally(new KeyUnusableException("the key is closed"));
+            }
+        }
+
+        private void runHere(Runnable step) {
+            try {
+                step.run();
+            } catch (RuntimeException e) {
+                result.completeExceptionally(new KeyUnusableException(ShareRefusal.reason(e), e));
+            }
+        }
+
+        /** Begins a try if one is wanted and enough partners are free; fails if none will ever be. */
+        private void goOn() {
+            Runnable next;
+            synchronized (this) {
+                next = result.isDone() || !wantsTry ? () -> {} : choose(partners.circles(own.shares()));
+            }
+            next.run();
+        }
+
+        private Runnable choose(List<Circle> circles) {
+            int needed = own.threshold() - 1;
+            for (Circle circle : circles) {
+                List<MemberId> chosen = circle.distinct(ranked(circle.others().keySet())).stream()
+                        .limit(needed)
+                        .toList();
+                if (chosen.size() == needed) {
+                    wantsTry = false;
+                    open++;
+                    busy.addAll(chosen);
+                    return () -> attempt(circle, chosen);
+                }
+            }
+            if (!askedAll) {
+                askedAll = true;
+                List<MemberId> others = partners.others();
+                open += others.size() + 1;
+                return () -> {
+                    others.forEach(other -> partners.ask(other).whenComplete((any, failure) -> run(this::ended)));
+                    ended();
+                };
+            }
+            if (open > 0) {
+                return () -> {};
+            }
+            reasons.addAll(obstacles(own));
+            String why = "a signature needs " + own.threshold() + " members with shares that fit ("
+                    + (reasons.isEmpty() ? "the cluster has fewer" : String.join("; ", reasons)) + ")";
+            return () -> result.completeExceptionally(new KeyUnusableException(why));
+        }
+
+        private Stream<MemberId> ranked(Set<MemberId> fitting) {
+            record Ranked(MemberId id, boolean avoided, boolean lacksEntry, long roundTripNanos) {}
+            return fitting.stream()
+                    .filter(id -> !busy.contains(id) && failures.getOrDefault(id, 0) < TRIES_OF_A_PARTNER)
+                    .map(id -> new Ranked(
+                            id,
+                            failures.containsKey(id) || !partners.trouble(id).isEmpty(),
+                            !around.member().followerHas(id, appliedIndex),
+                            partners.roundTripNanos(id)))
+                    .sorted(Comparator.comparing(Ranked::avoided)
+                            .thenComparing(Ranked::lacksEntry)
+                            .thenComparingLong(Ranked::roundTripNanos))
+                    .map(Ranked::id);
+        }
+
+        private void ended() {
+            synchronized (this) {
+                open--;
+            }
+            goOn();
+        }
+
+        private void attempt(Circle circle, List<MemberId> chosen) {
+            Try attempt = new Try(circle, chosen);
+            chosen.forEach(other -> attempt.await(other, stock.take(other, circle.own()), attempt::committed));
+            long farthest =
+                    chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
+            Future<?> timer = around.signing()
+                    .schedule(() -> run(attempt::overdue), PATIENCE.toNanos() + 2 * farthest, TimeUnit.NANOSECONDS);
+            CompletableFuture<?> unused = result.whenComplete((signature, failure) -> timer.cancel(false));
+        }
+
+        /** One FROST session. Its fields are guarded by the monitor of its {@link Signing}. */
+        private final class Try {
+            private final Circle circle;
+            private final List<MemberId> chosen;
+            private final Map<MemberId, Pair> pairs = new HashMap<>();
+            private final Map<MemberId, ByteString> shares = new HashMap<>();
+            /** Those whose commitment or share this try waits for. */
+            private final Set<MemberId> awaited;
+            /** Made while the partners make theirs. */
+            private final CompletableFuture<FrostSession> session = new CompletableFuture<>();
+
+            /** Set before the session is complete. */
+            private FrostNonces nonces;
+
+            private boolean over;
+
+            Try(Circle circle, List<MemberId> chosen) {
+                this.circle = circle;
+                this.chosen = chosen;
+                this.awaited = new HashSet<>(chosen);
+            }
+
+            /** Goes on at once with an answer, on the thread that brings it: waking another one would take as long as the work. */
+            <T> void await(MemberId other, CompletableFuture<T> answer, BiConsumer<MemberId, T> then) {
+                CompletableFuture<?> unused = answer.whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        runHere(() -> then.accept(other, value));
+                    } else {
+                        run(() -> failed(other, failure));
+                    }
+                });
+            }
+
+            void committed(MemberId other, Pair pair) {
+                if (pair.theirs().index() != circle.others().get(other).getIndex()) {
+                    failed(other, new ShareRefusal(other.name() + ": it has another share now"));
+                    return;
+                }
+                boolean complete;
+                synchronized (Signing.this) {
+                    pairs.put(other, pair);
+                    complete = !over && pairs.size() == chosen.size();
+                    if (!complete) {
+                        awaited.remove(other);
+                        busy.remove(other);
+                    } else {
+                        awaited.addAll(chosen);
+                        busy.addAll(chosen);
+                    }
+                }
+                if (complete) {
+                    askForShares();
+                } else {
+                    goOn();
+                }
+            }
+
+            private void askForShares() {
+                nonces = ownNonces();
+                List<FrostCommitment> signers = new ArrayList<>(List.of(nonces.commitment()));
+                pairs.values().forEach(pair -> signers.add(pair.theirs()));
+                Sign.Builder sign = Sign.newBuilder()
+                        .setSubject(subject)
+                        .setExpected(subject.hasReserved() ? bytes : ByteString.EMPTY)
+                        .setAppliedIndex(appliedIndex)
+                        .setGeneration(circle.own().generation());
+                signers.forEach(one -> sign.putCommitments(one.index(), one.bytes()));
+                for (MemberId partner : chosen) {
+                    sign.setCommitTerm(around.member()
+                            .announceCommit(partner, appliedIndex)
+                            .orElse(0));
+                    await(partner, partners.call(partner, Call.newBuilder().setSign(sign), left()), this::answered);
+                }
+                session.complete(new FrostSession(key, signers, admitted()));
+            }
+
+            private ByteString admitted() {
+                try {
+                    return rule.admit(key, subject);
+                } catch (ShareRefusal refusal) {
+                    throw new ShareRefusal("this member gives no share: " + refusal.getMessage());
+                }
+            }
+
+            /** Those whose commitment the first partner has checked already, unless they are too old or of another share. */
+            private FrostNonces ownNonces() {
+                Drawn drawn = pairs.get(chosen.get(0)).own();
+                return drawn.isFresh(around.clock())
+                                && drawn.nonces().commitment().index()
+                                        == circle.own().index()
+                        ? drawn.nonces()
+                        : FrostNonces.draw(circle.own(), around.random());
+            }
+
+            void answered(MemberId other, Reply reply) {
+                boolean complete;
+                synchronized (Signing.this) {
+                    awaited.remove(other);
+                    busy.remove(other);
+                    shares.put(other, reply.getValue());
+                    complete = shares.size() == chosen.size();
+                }
+                if (complete) {
+                    CompletableFuture<?> unused = session.thenAccept(this::complete)
+                            .exceptionally(defect -> {
+                                result.completeExceptionally(
+                                        new KeyUnusableException(ShareRefusal.reason(defect), defect));
+                                return null;
+                            });
+                } else {
+                    goOn();
+                }
+            }
+
+            private void complete(FrostSession joint) {
+                synchronized (completing) {
+                    if (result.isDone()) {
+                        return;
+                    }
+                    List<ByteString> all = new ArrayList<>(shares.values());
+                    all.add(joint.sign(nonces, circle.own()));
+                    Optional<ByteString> signature = aggregate(joint, all);
+                    Optional<MemberId> culprit = signature.filter(verifies).isPresent()
+                            ? Optional.empty()
+                            : chosen.stream()
+                                    .filter(other -> !isRight(joint, other))
+                                    .findFirst();
+                    if (culprit.isPresent()) {
+                        LOG.warn(
+                                "member {} sent a wrong signature share",
+                                culprit.get().name());
+                        failed(culprit.get(), new ShareRefusal(culprit.get().name() + ": it sent a wrong share"));
+                        return;
+                    }
+                    // If it is wrong and no partner is to blame, the caller's own check raises the alarm.
+                    result.complete(signature.orElseThrow());
+                }
+                prepare(own);
+            }
+
+            private Optional<ByteString> aggregate(FrostSession joint, List<ByteString> all) {
+                try {
+                    return Optional.of(joint.aggregate(all));
+                } catch (IllegalArgumentException noScalar) {
+                    return Optional.empty();
+                }
+            }
+
+            private boolean isRight(FrostSession joint, MemberId other) {
+                return joint.verifies(pairs.get(other).theirs().index(), shares.get(other), circle.publicShare(other));
+            }
+
+            private void failed(MemberId other, Throwable failure) {
+                String reason = ShareRefusal.reason(failure);
+                partners.avoid(other, reason.replaceFirst("^[a-z0-9-]+: ", ""));
+                synchronized (Signing.this) {
+                    busy.removeAll(awaited);
+                    awaited.clear();
+                    failures.merge(other, 1, Integer::sum);
+                    reasons.add(reason);
+                    // Also after a try that was overdue: this partner may be the only one, and is free again.
+                    wantsTry |= !over;
+                    open -= over ? 0 : 1;
+                    over = true;
+                }
+                goOn();
+            }
+
+            void overdue() {
+                synchronized (Signing.this) {
+                    if (over || result.isDone()) {
+                        return;
+                    }
+                    awaited.forEach(other -> partners.slow(other));
+                    wantsTry = true;
+                }
+                goOn();
+            }
+        }
+    }
+}

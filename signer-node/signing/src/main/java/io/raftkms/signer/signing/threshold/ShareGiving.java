@@ -1,0 +1,152 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.FrostCommitment;
+import io.raftkms.protocol.threshold.FrostNonces;
+import io.raftkms.protocol.threshold.FrostSession;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * This member's part in the signatures of other members: it offers commitments ahead, and later gives one signature share
+ * for each.
+ *
+ * <p>The nonces behind a commitment are in memory only, belong to one caller and one key, and are taken out before
+ * anything else is checked. They expire by the wall clock, because a machine that is resumed from a snapshot has its old
+ * nonces again.
+ */
+final class ShareGiving {
+    static final Duration NONCE_LIFE = Duration.ofSeconds(10);
+    static final int MOST_AT_ONCE = 32;
+
+    /** For one caller and key; the oldest are dropped. */
+    private static final int MOST_OFFERED = 256;
+    /** A leader that waits longer has asked another member. */
+    private static final Duration APPLY_LIMIT = Duration.ofSeconds(2);
+
+    private record Caller(MemberId member, ConsensusPublicKey key) {}
+
+    /** Nonces, and when they were drawn by the wall clock. */
+    record Drawn(FrostNonces nonces, long millis) {
+        boolean isFresh(Clock clock) {
+            return Math.abs(clock.millis() - millis) < NONCE_LIFE.toMillis();
+        }
+    }
+
+    /** @param ofCaller the commitment that the caller means to use with these nonces, checked */
+    private record Offered(Drawn drawn, Optional<FrostCommitment> ofCaller) {}
+
+    private final ShareRule rule;
+    private final AppliedIndex applied;
+    private final Clock clock;
+    private final SecureRandom random;
+    private final Executor signing;
+    private final Map<Caller, Map<ByteString, Offered>> offered = new HashMap<>();
+    private final Set<Caller> drawingFor = ConcurrentHashMap.newKeySet();
+
+    /** @param signing computes signature shares */
+    ShareGiving(ShareRule rule, AppliedIndex applied, Clock clock, SecureRandom random, Executor signing) {
+        this.rule = rule;
+        this.applied = applied;
+        this.clock = clock;
+        this.random = random;
+        this.signing = signing;
+    }
+
+    /** Draws nonces and returns their commitments. That takes a while, so a caller gets one offer at a time. */
+    CompletableFuture<List<ByteString>> offer(MemberId caller, KeyShare own, Offer asked, Executor ahead) {
+        Caller asking = new Caller(caller, own.publicKey());
+        ShareRefusal.unless(drawingFor.add(asking), "it is still drawing nonces for this member");
+        return CompletableFuture.supplyAsync(() -> draw(asking, own, asked), ahead)
+                .whenComplete((commitments, failure) -> drawingFor.remove(asking));
+    }
+
+    private List<ByteString> draw(Caller caller, KeyShare own, Offer asked) {
+        List<ByteString> commitments = new ArrayList<>();
+        for (int i = 0; i < Math.min(asked.getCount(), MOST_AT_ONCE); i++) {
+            Optional<FrostCommitment> ofCaller = i < asked.getCommitmentsCount()
+                    ? Optional.of(FrostCommitment.of(asked.getHolding().getIndex(), asked.getCommitments(i)))
+                    : Optional.empty();
+            FrostNonces nonces = FrostNonces.draw(own, random);
+            keep(caller, new Offered(new Drawn(nonces, clock.millis()), ofCaller));
+            commitments.add(nonces.commitment().bytes());
+        }
+        return commitments;
+    }
+
+    private synchronized void keep(Caller caller, Offered one) {
+        Map<ByteString, Offered> kept = offered.computeIfAbsent(caller, any -> new LinkedHashMap<>());
+        kept.put(one.drawn.nonces.commitment().bytes(), one);
+        if (kept.size() > MOST_OFFERED) {
+            kept.remove(kept.keySet().iterator().next());
+        }
+    }
+
+    synchronized void dropExpired() {
+        offered.values().forEach(kept -> kept.values().removeIf(one -> !one.drawn.isFresh(clock)));
+        offered.values().removeIf(Map::isEmpty);
+    }
+
+    /** The signature share, as soon as this member has applied as much as the caller. Fails with {@link ShareRefusal}. */
+    CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked) {
+        ConsensusPublicKey key = own.publicKey();
+        Offered taken = take(new Caller(caller, key), asked.getCommitmentsOrDefault(own.index(), ByteString.EMPTY));
+        Drawn drawn = taken.drawn;
+        ShareRefusal.unless(asked.getCommitmentsCount() == own.threshold(), "it needs " + own.threshold() + " signers");
+        List<FrostCommitment> signers = asked.getCommitmentsMap().entrySet().stream()
+                .map(one -> one.getKey() == own.index()
+                        ? drawn.nonces.commitment()
+                        : checked(one.getKey(), one.getValue(), taken.ofCaller))
+                .toList();
+        // The slow part needs no secret, and is done while the entry is applied.
+        ByteString expected = asked.getSubject().hasReserved()
+                ? asked.getExpected()
+                : asked.getSubject().getText();
+        FrostSession prepared = new FrostSession(key, signers, expected);
+        Supplier<ByteString> share = () -> {
+            ShareRefusal.unless(drawn.isFresh(clock), "its nonces have expired");
+            ByteString admitted = rule.admit(key, asked.getSubject());
+            FrostSession session = admitted.equals(expected) ? prepared : new FrostSession(key, signers, admitted);
+            return session.sign(drawn.nonces, own);
+        };
+        if (ShareRule.isSelfTest(asked.getSubject()) || applied.get() >= asked.getAppliedIndex()) {
+            return CompletableFuture.completedFuture(share.get());
+        }
+        return applied.reached(asked.getAppliedIndex(), APPLY_LIMIT)
+                .handleAsync(
+                        (reached, late) -> {
+                            ShareRefusal.unless(late == null, "it has not applied the log that far");
+                            return share.get();
+                        },
+                        signing);
+    }
+
+    private static FrostCommitment checked(int index, ByteString bytes, Optional<FrostCommitment> known) {
+        return known.filter(one -> one.index() == index && one.bytes().equals(bytes))
+                .orElseGet(() -> FrostCommitment.of(index, bytes));
+    }
+
+    private synchronized Offered take(Caller caller, ByteString commitment) {
+        return Optional.ofNullable(offered.get(caller))
+                .map(kept -> kept.remove(commitment))
+                .orElseThrow(() -> new ShareRefusal("it does not know the commitment, as after a restart"));
+    }
+}

@@ -1,0 +1,147 @@
+package io.raftkms.signer.signing.threshold;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.threshold.Partners.Circle;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a member tells its operator about its threshold keys, from the last replies of the other members. */
+public final class ShareStatus {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareStatus.class);
+
+    /**
+     * A threshold key as this member sees it.
+     *
+     * @param publicKey lower-case hex
+     * @param index of this member's share; 0 if it has none
+     * @param fitting names of the members that answer and sign with this one, itself included
+     */
+    public record ShareFacts(String publicKey, int threshold, int index, long generation, List<String> fitting) {}
+
+    private final ClusterMember member;
+    private final OwnKeys keys;
+    private final GivenShares given;
+    private final Function<ShareKeyFile, Partners> partnersOf;
+
+    ShareStatus(ClusterMember member, OwnKeys keys, GivenShares given, Function<ShareKeyFile, Partners> partnersOf) {
+        this.member = member;
+        this.keys = keys;
+        this.given = given;
+        this.partnersOf = partnersOf;
+    }
+
+    /** One for each threshold key of this member. */
+    public List<ShareFacts> facts() {
+        return keys.shareFiles().stream().map(this::facts).toList();
+    }
+
+    private ShareFacts facts(ShareKeyFile file) {
+        Partners partners = partnersOf.apply(file);
+        Function<Circle, List<String>> answering = circle -> Stream.concat(
+                        Stream.of(member.self()),
+                        circle.distinct(partners.others().stream().filter(partners::answers)).stream())
+                .map(MemberId::name)
+                .sorted()
+                .toList();
+        return partners.circles(file.shares()).stream()
+                .map(circle -> new ShareFacts(
+                        file.publicKey().hex(),
+                        file.threshold(),
+                        circle.own().index(),
+                        circle.own().generation(),
+                        answering.apply(circle)))
+                .max(Comparator.comparing(one -> one.fitting.size()))
+                .orElseGet(() -> new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of()));
+    }
+
+    static String noShare(MemberId self, ShareKeyFile file) {
+        return "this member has no share yet; on " + file.threshold()
+                + " other members run: raftkms cluster shares repair " + self.name() + " -c FILE";
+    }
+
+    /** What operators should mend, one sentence each. */
+    public List<String> warnings() {
+        List<String> warnings = new ArrayList<>();
+        for (ShareKeyFile file : keys.shareFiles()) {
+            Partners partners = partnersOf.apply(file);
+            ShareFacts facts = facts(file);
+            String key = "key " + ConsensusAddress.of(file.publicKey());
+            for (MemberId other :
+                    partners.others().stream().filter(partners::answers).toList()) {
+                Holding holding = partners.holding(other).orElseThrow();
+                if (holding.getKind() == Holding.Kind.WHOLE_KEY) {
+                    warnings.add(MessageCode.SHARES_MIXED + " " + other.name() + " has the whole " + key
+                            + ", so the shares protect nothing; give it a share instead");
+                } else if (holding.getPublicSharesCount() > 0
+                        && facts.fitting.size() >= file.threshold()
+                        && !facts.fitting.contains(other.name())) {
+                    warnings.add(MessageCode.SHARE_UNFIT + " the share that " + other.name() + " has of " + key
+                            + " is old, a copy, or of another split; on " + file.threshold()
+                            + " other members run: raftkms cluster shares repair " + other.name()
+                            + " -c FILE. If you cannot explain it, replace that member instead");
+                }
+            }
+            if (file.shares().size() > 1) {
+                warnings.add(
+                        MessageCode.SHARES_NOT_RENEWED + " a refresh of " + key + " is not finished, so the old share"
+                                + " is still there. If that lasts while all members run: raftkms cluster shares refresh -c FILE");
+            }
+        }
+        for (KeyState state : lowered()) {
+            // No position here: the operator must bring their own, since the leader may have written this one.
+            warnings.add(
+                    MessageCode.SHARE_LOWERING + " the mark of chain "
+                            + state.key().chainId()
+                            + " was lowered, and this member does not sign below its earlier mark. Only if you lowered it yourself,"
+                            + " run here: raftkms cluster shares accept-lowering -c FILE --chain-id "
+                            + state.key().chainId()
+                            + " --height H, with the height that you chose. If you did not, somebody controls the leader: stop all members");
+        }
+        return warnings;
+    }
+
+    /** The chains on which this member withholds its share until its operator accepts a lowering. */
+    public List<String> unacceptedLowerings() {
+        return lowered().stream().map(state -> state.key().chainId()).toList();
+    }
+
+    private List<KeyState> lowered() {
+        List<KeyState> lowered = new ArrayList<>();
+        for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
+            try {
+                if (Optional.ofNullable(keys.byId().get(state.key()))
+                                .flatMap(VerifiedKey::share)
+                                .isPresent()
+                        && given.standsAgainstLowering(state)) {
+                    lowered.add(state);
+                }
+            } catch (IOException e) {
+                LOG.debug("the record of shares cannot be read, so no share is given", e);
+            }
+        }
+        return lowered;
+    }
+
+    /** Why this member must stay: without it, too few shares that fit would be left. Empty if it may go. */
+    public Optional<String> whyNeeded(MemberId leaving) {
+        return facts().stream()
+                .filter(key -> key.fitting.contains(leaving.name()) && key.fitting.size() <= key.threshold)
+                .findFirst()
+                .map(key -> "a signature needs " + key.threshold + " shares, and only " + String.join(", ", key.fitting)
+                        + " have one and answer");
+    }
+}

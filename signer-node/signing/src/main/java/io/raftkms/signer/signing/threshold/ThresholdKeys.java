@@ -1,0 +1,381 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.keys.Cosigning;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.peer.Codec;
+import io.raftkms.signer.signing.peer.Marker;
+import io.raftkms.signer.signing.peer.PeerCall;
+import io.raftkms.signer.signing.peer.PeerService;
+import io.raftkms.signer.signing.peer.Right;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The threshold keys of a running member: it signs with them, answers the other members' calls about them, and renews
+ * their shares. Every member has this, because one with a whole key must answer too.
+ */
+public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>, AutoCloseable {
+    public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    /** Begins calls and replies. A member of an older version answers with its facts instead. */
+    private static final Marker MARKER = Marker.beforeOptionalBody("threshold\n");
+
+    /** Everything that members ask each other about threshold keys. */
+    public static final PeerCall<Call, Reply> CALL = new PeerCall<>(
+            "shares",
+            MARKER,
+            new Codec<>(Call::toByteArray, ThresholdKeys::readCall),
+            new Codec<>(reply -> MARKER.before(reply.toByteArray()), ThresholdKeys::readReply),
+            Right.voterWithKeys(caller -> refusal("it does not know " + caller.name() + " as a member that signs")),
+            refusal("it cannot read the call"));
+
+    private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
+    /** The record of shares is forced to disk with every so many checks. */
+    private static final int FORCE_EVERY = 5;
+
+    /**
+     * What the parts of this package work with.
+     *
+     * @param signing runs what a signature waits for
+     * @param ahead draws nonces and checks commitments
+     * @param files changes share files, one after the other
+     */
+    record Surroundings(
+            ClusterMember member,
+            AppliedIndex applied,
+            Clock clock,
+            LongSupplier nanoTime,
+            SecureRandom random,
+            ScheduledExecutorService signing,
+            ExecutorService ahead,
+            ExecutorService files) {}
+
+    /** @param members names of those that have new shares */
+    public record Refreshed(long generation, List<String> members) {}
+
+    /**
+     * @param done whether the member has a share now
+     * @param helpers names of the members that have allowed it; empty if it had a share already
+     * @param missing how many more members must allow it
+     */
+    public record Repaired(boolean done, int index, List<String> helpers, int missing) {}
+
+    private record OfKey(Partners partners, JointSigning signing, ShareRenewal renewal) {}
+
+    private final ClusterMember member;
+    private final OwnKeys keys;
+    private final Surroundings around;
+    private final GivenShares given;
+    private final ShareRule rule;
+    private final ShareGiving giving;
+    private final Map<ConsensusPublicKey, OfKey> byKey = new ConcurrentHashMap<>();
+    private final WholeKeyRefusal wholeKeys;
+    private final ShareStatus status;
+
+    private long checks;
+
+    /** @param records the directory in which this member records its signature shares */
+    public ThresholdKeys(
+            ClusterMember member,
+            OwnKeys keys,
+            AppliedIndex applied,
+            Path records,
+            Clock clock,
+            LongSupplier nanoTime,
+            SecureRandom random) {
+        // Two, for a precommit and its extension.
+        ScheduledThreadPoolExecutor signing = new ScheduledThreadPoolExecutor(2, DaemonThreads.named("shares-sign"));
+        signing.setRemoveOnCancelPolicy(true);
+        this.member = member;
+        this.keys = keys;
+        this.around = new Surroundings(
+                member,
+                applied,
+                clock,
+                nanoTime,
+                random,
+                signing,
+                DaemonThreads.pool("shares-ahead", 1),
+                DaemonThreads.pool("shares-file", 1));
+        this.given = new GivenShares(records);
+        this.rule = new ShareRule(member, keys, given);
+        this.giving = new ShareGiving(rule, applied, clock, random, signing);
+        this.wholeKeys = new WholeKeyRefusal(nanoTime);
+        this.status = new ShareStatus(member, keys, given, file -> of(file).partners);
+    }
+
+    public ShareStatus status() {
+        return status;
+    }
+
+    @Override
+    public CompletableFuture<ByteString> sign(
+            ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+        return of(own).signing.sign(own, bytes, deadline, verifies);
+    }
+
+    private OfKey of(ShareKeyFile file) {
+        return byKey.computeIfAbsent(file.publicKey(), key -> {
+            Partners partners =
+                    new Partners(key, member, () -> holding(find(key.bytes())), this::call, around.nanoTime);
+            return new OfKey(
+                    partners, new JointSigning(key, partners, rule, around), new ShareRenewal(partners, rule, around));
+        });
+    }
+
+    private CompletableFuture<Reply> call(MemberId to, Call call, Duration deadline) {
+        return to.equals(member.self()) ? CALL.askSelf(member, call, this) : CALL.ask(member, to, call, deadline);
+    }
+
+    private static Call readCall(byte[] body) {
+        try {
+            return Call.parseFrom(body);
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static Reply readReply(byte[] bytes) {
+        try {
+            return MARKER.begins(bytes) ? Reply.parseFrom(MARKER.bodyOf(bytes)) : Reply.getDefaultInstance();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private static Reply refusal(String why) {
+        return Reply.newBuilder().setRefusal(why).build();
+    }
+
+    /** A caller that is refused still learns what this member holds. */
+    @Override
+    public Reply completeRefusal(Call call, Reply refusal) {
+        return refusal.toBuilder()
+                .setHolding(holding(find(call.getPublicKey())))
+                .build();
+    }
+
+    /** The future never fails. */
+    @Override
+    public CompletableFuture<Reply> answer(MemberId caller, Call call) {
+        Optional<VerifiedKey> key = find(call.getPublicKey());
+        return CompletableFuture.completedFuture(call)
+                .thenCompose(asked -> carryOut(caller, key, asked))
+                .exceptionally(failure -> Reply.newBuilder().setRefusal(ShareRefusal.reason(failure)))
+                .thenApply(reply -> reply.setHolding(holding(key)).build());
+    }
+
+    private Optional<VerifiedKey> find(ByteString publicKey) {
+        return keys.byId().values().stream()
+                .filter(one -> one.publicKey().bytes().equals(publicKey))
+                .findFirst();
+    }
+
+    private CompletableFuture<Reply.Builder> carryOut(MemberId caller, Optional<VerifiedKey> key, Call call) {
+        Reply.Builder reply = Reply.newBuilder();
+        if (call.hasOffer() && call.getOffer().getCount() == 0) {
+            key.filter(one -> one.share().isEmpty())
+                    .ifPresent(whole ->
+                            wholeKeys.heard(whole, caller, call.getOffer().getHolding()));
+            return CompletableFuture.completedFuture(reply);
+        }
+        ShareKeyFile file = key.flatMap(VerifiedKey::share).orElseThrow(() -> new ShareRefusal("it has no share"));
+        ShareRenewal renewal = of(file).renewal;
+        return switch (call.getQuestionCase()) {
+            case OFFER -> {
+                KeyShare own =
+                        file.shares().stream().findFirst().orElseThrow(() -> new ShareRefusal("it has no share"));
+                yield giving.offer(caller, own, call.getOffer(), around.ahead).thenApply(reply::addAllCommitments);
+            }
+            case SIGN -> {
+                Sign sign = call.getSign();
+                member.learnCommit(caller, sign.getCommitTerm(), sign.getAppliedIndex());
+                yield giving.sign(caller, share(file, sign.getGeneration()), sign)
+                        .thenApply(reply::setValue);
+            }
+            case BEGIN ->
+                CompletableFuture.runAsync(() -> renewal.begin(caller, file, call.getBegin()), around.files)
+                        .thenApply(done -> reply);
+            case PART -> renewal.part(caller, call.getPart());
+            case COLLECT -> renewal.collect(file, call.getCollect()).thenApply(done -> reply);
+            case SETTLE -> renewal.settle(file).thenApply(done -> reply);
+            case QUESTION_NOT_SET -> throw new ShareRefusal("it does not know this call");
+        };
+    }
+
+    /** @throws ShareRefusal if the file has no share of this generation */
+    static KeyShare share(ShareKeyFile file, long generation) {
+        return file.shares().stream()
+                .filter(share -> share.generation() == generation)
+                .findFirst()
+                .orElseThrow(() -> new ShareRefusal("it has no share of generation " + generation));
+    }
+
+    private Holding holding(Optional<VerifiedKey> key) {
+        Optional<ShareKeyFile> file = key.flatMap(VerifiedKey::share);
+        if (file.isEmpty()) {
+            return Holding.newBuilder()
+                    .setKind(key.isPresent() ? Holding.Kind.WHOLE_KEY : Holding.Kind.NOTHING)
+                    .build();
+        }
+        Holding.Builder holding = Holding.newBuilder()
+                .setKind(Holding.Kind.SHARE_FILE)
+                .setThreshold(file.get().threshold())
+                .addAllMayRepair(of(file.get()).renewal.mayRepair());
+        for (KeyShare share : file.get().shares()) {
+            holding.setIndex(share.index()).putPublicShares(share.generation(), share.publicShare());
+        }
+        return holding.build();
+    }
+
+    /** Asks the other members what they hold, keeps commitments in stock, and ends a refresh that was cut off. */
+    public void check() {
+        giving.dropExpired();
+        keys.byId().values().forEach(wholeKeys::review);
+        boolean force = ++checks % FORCE_EVERY == 0;
+        for (ShareKeyFile file : keys.shareFiles()) {
+            OfKey key = of(file);
+            quietly(key.partners.askAll().thenRunAsync(() -> key.signing.prepare(file), around.ahead));
+            quietly(CompletableFuture.runAsync(() -> keepRecord(file, force), around.files));
+            if (file.shares().size() > 1) {
+                quietly(key.renewal.settle(file));
+            }
+        }
+    }
+
+    private void keepRecord(ShareKeyFile file, boolean force) {
+        rule.floors(file.publicKey());
+        try {
+            if (force) {
+                given.force();
+            }
+        } catch (IOException e) {
+            LOG.warn("data/given-shares cannot be forced to disk: {}", e.getMessage());
+        }
+    }
+
+    /** The next check tries again, and a signature or the status says what is wrong. */
+    private static void quietly(CompletableFuture<Void> work) {
+        CompletableFuture<Void> unused = work.exceptionally(failure -> {
+            LOG.debug("a check of the shares did not end: {}", ShareRefusal.reason(failure));
+            return null;
+        });
+    }
+
+    /** Refreshes the shares of a key. Fails with {@link CommandException}. */
+    public CompletableFuture<Refreshed> refresh(KeyId key) {
+        ShareKeyFile file = fileOf(key);
+        return explained(of(file).renewal.refresh(file));
+    }
+
+    /** Allows that a member gets a share of a key from this one and others. Fails with {@link CommandException}. */
+    public CompletableFuture<Repaired> repair(KeyId key, String name) {
+        ShareKeyFile file = fileOf(key);
+        MemberId newcomer = of(file).partners.others().stream()
+                .filter(other -> other.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.SHARES_NOT_RENEWED,
+                        name.equals(member.self().name())
+                                ? "run this on " + file.threshold() + " other members, not on " + name
+                                : "no other member that signs is named " + name + "; a new one must be added first"));
+        return explained(of(file).renewal.repair(file, newcomer));
+    }
+
+    /**
+     * Lets this member sign again above a lowered mark. Fails with {@link CommandException}, also if its ledger has no such
+     * lowering.
+     *
+     * @param to where the operator has lowered it to
+     * @return the threshold keys of the chain whose last lowering is this one
+     */
+    public CompletableFuture<List<KeyId>> acceptLowering(String chainId, HeightRoundStep to) {
+        return CompletableFuture.supplyAsync(() -> accept(chainId, to), around.files);
+    }
+
+    private List<KeyId> accept(String chainId, HeightRoundStep to) {
+        List<KeyState> lowered = ids().stream()
+                .filter(key -> key.chainId().equals(chainId))
+                .flatMap(key -> member.ledger().key(key).stream())
+                .filter(state -> state.lowering().map(Lowering::to).equals(Optional.of(to)))
+                .toList();
+        if (lowered.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.SHARE_LOWERING,
+                    "in this member's ledger, the last lowering on chain " + chainId + " is not one to " + to.asMark());
+        }
+        try {
+            for (KeyState state : lowered) {
+                given.acceptLowering(state);
+            }
+            given.force();
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN, "writing data/given-shares failed: " + e.getMessage(), e);
+        }
+        LOG.warn("the operator accepts that the mark of chain {} was lowered to {}", chainId, to.asMark());
+        return lowered.stream().map(KeyState::key).toList();
+    }
+
+    /** The keys of which this member has a share file, on each of their chains. */
+    public List<KeyId> ids() {
+        return keys.byId().entrySet().stream()
+                .filter(entry -> entry.getValue().share().isPresent())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private ShareKeyFile fileOf(KeyId key) {
+        return Optional.ofNullable(keys.byId().get(key))
+                .flatMap(VerifiedKey::share)
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.USAGE, "chain " + key.chainId() + " has no threshold key here"));
+    }
+
+    private static <T> CompletableFuture<T> explained(CompletableFuture<T> renewal) {
+        return renewal.exceptionally(failure -> {
+            throw new CommandException(MessageCode.SHARES_NOT_RENEWED, ShareRefusal.reason(failure));
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        List.of(around.signing, around.ahead).forEach(ExecutorService::shutdownNow);
+        around.files.shutdown();
+        given.close();
+    }
+}

@@ -1,0 +1,74 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
+
+/**
+ * A whole key beside shares defeats their purpose. This member refuses to use one, but only once the shares can sign
+ * without it, so that one wrong file does not stop the validator.
+ */
+final class WholeKeyRefusal {
+    /** A whole key stays refused for so long after other members have shown their shares. */
+    private static final Duration REFUSAL = Duration.ofSeconds(5);
+
+    private record Heard(Holding holding, long nanos) {}
+
+    private final LongSupplier nanoTime;
+    /** For each whole key of this member, what the others have said about their shares of it. */
+    private final Map<ConsensusPublicKey, Map<MemberId, Heard>> sharesElsewhere = new ConcurrentHashMap<>();
+
+    WholeKeyRefusal(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Another member has said what it holds of a key that this member has whole. */
+    void heard(VerifiedKey whole, MemberId from, Holding holding) {
+        Map<MemberId, Heard> heard =
+                sharesElsewhere.computeIfAbsent(whole.publicKey(), any -> new ConcurrentHashMap<>());
+        heard.put(from, new Heard(holding, nanoTime.getAsLong()));
+        if (!signsWithShares(whole.publicKey())) {
+            return;
+        }
+        whole.refuse(Optional.of("this member has the whole key, while other members sign with shares of it."
+                + " Give it a share instead: docs/threshold.md"));
+    }
+
+    /** Lets a key sign again if no shares of it have been shown for a while. */
+    void review(VerifiedKey key) {
+        if (!signsWithShares(key.publicKey())) {
+            key.refuse(Optional.empty());
+        }
+    }
+
+    /** Whether enough other members have lately shown shares that fit. The word of one is not enough. */
+    private boolean signsWithShares(ConsensusPublicKey key) {
+        List<Holding> holdings = sharesElsewhere.getOrDefault(key, Map.of()).values().stream()
+                .filter(one -> nanoTime.getAsLong() - one.nanos < REFUSAL.toNanos())
+                .map(Heard::holding)
+                .toList();
+        return holdings.stream()
+                .anyMatch(one -> one.getThreshold() >= 2
+                        && one.getPublicSharesMap().keySet().stream()
+                                .anyMatch(generation ->
+                                        Shares.fit(key, one.getThreshold(), publicShares(holdings, generation))));
+    }
+
+    private static Map<Integer, ByteString> publicShares(List<Holding> holdings, long generation) {
+        Map<Integer, ByteString> byIndex = new HashMap<>();
+        holdings.stream()
+                .filter(one -> one.containsPublicShares(generation))
+                .forEach(one -> byIndex.put(one.getIndex(), one.getPublicSharesOrThrow(generation)));
+        return byIndex;
+    }
+}

@@ -1,0 +1,139 @@
+package io.raftkms.signer.signing.reason;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.reason.Situation.Holder;
+import io.raftkms.signer.signing.reason.Situation.Request;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class ReasonCodeTest {
+    private static final String FILE = "/etc/raftkms/raftkms.toml";
+    private static final Holder MEMBER = new Holder(HolderKind.THIS_MEMBER, "a");
+    private static final HeightRoundStep ASKED = new HeightRoundStep(500, 0, Step.PREVOTE);
+    private static final OptionalLong RUNS = OptionalLong.empty();
+    private static final OptionalLong HALTED = OptionalLong.of(500);
+
+    @ParameterizedTest
+    @EnumSource(ReasonCode.class)
+    void hasASentenceWithoutACommandAndAdviceThatNeverClosesTheAskedHeight(ReasonCode code) {
+        assertThat(ReasonCode.ofWord(code.word())).isEqualTo(code);
+        assertThat(code.summary()).isNotBlank().doesNotContain(",", ";", ":");
+        assertThat(code.because("one", "two").sentence()).isNotBlank().doesNotContain("raftkms", "%");
+        for (Situation situation : allSituations()) {
+            String advice = code.advice(situation);
+            assertThat(advice).isNotBlank().doesNotContain("FILE", "null", "2147483647");
+            if (advice.contains("state raise")) {
+                assertThat(situation.haltedAt()).isEqualTo(HALTED);
+                assertThat(advice)
+                        .endsWith("raftkms state raise -c " + FILE + " --chain-id one --height 499 --chain-waits");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(RefusalReason.class)
+    void refusalOfTheRuleHasTheWordOfItsMetricAndNamesThePositions(RefusalReason refusal) {
+        Reason reason = Reason.of("one", ASKED, new Decision.Refuse(refusal, HeightRoundStep.endOf(20)));
+
+        assertThat(reason.code().word()).isEqualTo(refusal.name().toLowerCase(Locale.ROOT));
+        assertThat(reason.sentence())
+                .endsWith(
+                        refusal == RefusalReason.NOT_ENROLLED
+                                ? ": asked 500/0/prevote"
+                                : ": asked 500/0/prevote, last height 20");
+        // An older member passes on only the sentence.
+        assertThat(OlderReasons.read(reason.sentence())).isEqualTo(reason);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNCONFIRMED", "BEYOND_JUMP_LIMIT"})
+    void confirmationNeedsAnOperatorOnlyIfNeitherRpcNorTheNodeGivesIt(ReasonCode code) {
+        HeightRoundStep mark = HeightRoundStep.endOf(20);
+
+        assertThat(code.advice(situation(MEMBER, RpcSituation.CONFIRMS, RUNS, mark, true)))
+                .startsWith("nothing to do");
+        assertThat(code.advice(situation(MEMBER, RpcSituation.NONE, RUNS, mark, false)))
+                .startsWith("nothing to do");
+        assertThat(code.advice(situation(MEMBER, RpcSituation.NONE, RUNS, mark, true)))
+                .endsWith("raftkms state confirm -c " + FILE + " --chain-id one --rpc URL");
+        assertThat(code.advice(situation(MEMBER, RpcSituation.NEEDS_UPGRADE, RUNS, mark, true)))
+                .endsWith("raftkms cluster finalize-upgrade -c " + FILE);
+        assertThat(code.advice(situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
+                .endsWith("--chain-waits");
+    }
+
+    @Test
+    void nodeConfirmsAMarkButNoJumpInAnOldLog() {
+        Situation old = situation(MEMBER, RpcSituation.NONE_AND_OLD_LOG, RUNS, HeightRoundStep.endOf(20), false);
+
+        assertThat(ReasonCode.UNCONFIRMED.advice(old)).startsWith("nothing to do");
+        assertThat(ReasonCode.BEYOND_JUMP_LIMIT.advice(old)).endsWith("raftkms cluster finalize-upgrade -c " + FILE);
+    }
+
+    @Test
+    void nodeThatRestartsAtRoundZeroOfALongHaltHasNotLostTheHeight() {
+        HeightRoundStep mark = new HeightRoundStep(500, 7, Step.PREVOTE);
+
+        assertThat(ReasonCode.ROUND_REGRESSION.advice(situation(MEMBER, RpcSituation.CONFIRMS, HALTED, mark, false)))
+                .isEqualTo("nothing to do: signing resumes at this height when the node reaches round 7");
+    }
+
+    @Test
+    void markAtTheEndOfTheAskedHeightHasClosedIt() {
+        assertThat(ReasonCode.ROUND_REGRESSION.advice(
+                        situation(MEMBER, RpcSituation.NONE, RUNS, HeightRoundStep.endOf(500), false)))
+                .endsWith("signing resumes at height 501");
+    }
+
+    @Test
+    void newCertificateOfARelayKeepsItsOtherChains() {
+        Holder relay = new Holder(HolderKind.RELAY, "node", List.of("one", "other"));
+
+        assertThat(ReasonCode.WRONG_CHAIN.advice(situation(relay, RpcSituation.NONE, RUNS, ASKED, false)))
+                .contains("relay.toml")
+                .endsWith(
+                        "cluster relay renew node --ca ca --out renewed --chain-id one --chain-id other --chain-id two");
+    }
+
+    @Test
+    void codeOfANewerReleaseIsUnknown() {
+        assertThat(ReasonCode.ofWord("not_invented_yet")).isEqualTo(ReasonCode.UNKNOWN);
+    }
+
+    private static List<Situation> allSituations() {
+        List<Situation> all = new ArrayList<>();
+        for (HolderKind kind : HolderKind.values()) {
+            for (RpcSituation rpc : RpcSituation.values()) {
+                for (OptionalLong halt : List.of(RUNS, HALTED)) {
+                    Holder holder = new Holder(kind, "b");
+                    all.add(new Situation("one", FILE, holder, rpc, halt));
+                    all.add(situation(holder, rpc, halt, HeightRoundStep.endOf(20), true));
+                    all.add(situation(holder, rpc, halt, HeightRoundStep.endOf(500), false));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static Situation situation(
+            Holder holder, RpcSituation rpc, OptionalLong halt, HeightRoundStep mark, boolean onlyNil) {
+        return new Situation(
+                "one",
+                FILE,
+                holder,
+                rpc,
+                halt,
+                new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")));
+    }
+}

@@ -1,0 +1,215 @@
+package io.raftkms.signer.signing.threshold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Guess;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.SignBytes;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.signing.leader.Requests;
+import io.raftkms.signer.signing.threshold.ShareHolders.Holder;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Member a leads and lies; b must still give no share that could become a double signature. */
+@Timeout(120)
+class ShareRuleTest {
+    private static final ByteString EXTENSION = ByteString.copyFromUtf8("prices");
+    private static final ByteString RAW =
+            SignBytes.celestiaRawBytes(Requests.CHAIN, ByteString.copyFromUtf8("block"), "compactBlock");
+
+    private ShareHolders members;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        members = new ShareHolders(directory, 2, 3);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        members.close();
+    }
+
+    private Reply ask(ByteString bytes) {
+        return members.askB(ShareRule.subjectOf(bytes), members.commitmentOfB());
+    }
+
+    private void assertGiven(ByteString bytes) {
+        Reply reply = ask(bytes);
+        assertThat(reply.getRefusal()).isEmpty();
+        assertThat(reply.getValue()).hasSize(32);
+    }
+
+    private static void assertRefused(Reply reply, String why) {
+        assertThat(reply.getRefusal()).contains(why);
+        assertThat(reply.getValue()).isEmpty();
+    }
+
+    private static Vote nil(long height, Step step) {
+        return new Vote(step.messageType(), height, 0, BlockId.NIL, Requests.TIME, ByteString.EMPTY);
+    }
+
+    private static ByteString bytes(Vote vote) {
+        return SignBytes.vote(Requests.CHAIN, vote);
+    }
+
+    private static ByteString extension(long height) {
+        return SignBytes.extension(Requests.CHAIN, height, 0, EXTENSION);
+    }
+
+    @Test
+    void givesAShareOnlyForWhatItsOwnLedgerHas() {
+        members.get("a").apply(members.reserve(Requests.prevote(1)));
+        assertRefused(ask(bytes(Requests.prevote(1))), "has not reserved");
+
+        members.get("b").apply(members.reserve(Requests.prevote(1)));
+
+        assertGiven(bytes(Requests.prevote(1)));
+        assertRefused(ask(bytes(nil(1, Step.PREVOTE))), "has not reserved");
+    }
+
+    @Test
+    void takesNoVoteFromTheCall() {
+        Subject smuggled = Subject.newBuilder().setText(members.reserved(1)).build();
+
+        assertRefused(members.askB(smuggled, members.commitmentOfB()), "no vote extension and no raw bytes");
+        assertRefused(ask(ByteString.copyFromUtf8("anything else")), "no vote extension and no raw bytes");
+    }
+
+    @Test
+    void givesNoShareForAGuess() {
+        members.reserved(1);
+        Reservation next = members.reserve(Requests.prevote(2)).reservation();
+        members.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        members.commit(new Command.Guess(members.key, new Guess(next.at(), "a", 1, 1), next.signBytes()));
+        assertThat(members.get("b")
+                        .member
+                        .ledger()
+                        .key(members.key)
+                        .orElseThrow()
+                        .guesses())
+                .hasSize(1);
+
+        assertRefused(ask(next.signBytes()), "has not reserved");
+    }
+
+    @Test
+    void givesAShareForAnExtensionOnlyBesideAPrecommitForABlock() {
+        members.reserved(1);
+        assertRefused(ask(extension(1)), "no precommit for a block");
+        members.commit(members.reserve(nil(1, Step.PRECOMMIT)));
+        assertRefused(ask(extension(1)), "no precommit for a block");
+
+        members.commit(members.reserve(Requests.precommit(2, EXTENSION)));
+
+        assertGiven(extension(2));
+        assertRefused(ask(extension(3)), "no precommit for a block");
+        members.commit(new Command.Seal(members.key));
+        assertRefused(ask(extension(2)), "sealed");
+    }
+
+    @Test
+    void givesAShareForRawBytesOnlyWhileItsOwnSettingsAndLedgerAllowThem() {
+        assertGiven(RAW);
+        assertRefused(ask(RAW.concat(EXTENSION)), "no vote extension and no raw bytes");
+        assertRefused(
+                ask(SignBytes.celestiaRawBytes("other", EXTENSION, "id")), "does not have the key on chain other");
+
+        members.get("b").rawBytes = false;
+        assertRefused(ask(RAW), "raw_bytes");
+        members.get("b").rawBytes = true;
+        members.commit(new Command.Seal(members.key));
+        assertRefused(ask(RAW), "sealed");
+    }
+
+    @Test
+    void givesNoShareBeforeItsLedgerIsCompleteAgain() {
+        ByteString vote = members.reserved(1);
+        members.get("b").member.startWith(members.key);
+
+        assertRefused(ask(vote), "has not applied its log again");
+    }
+
+    @ParameterizedTest(name = "after {0} more heights")
+    @ValueSource(ints = {0, GivenShares.CAPACITY})
+    void believesALoweringOnlyFromItsOwnOperator(int more) throws Exception {
+        Holder b = members.get("b");
+        for (int height = 5; height <= 5 + more; height++) {
+            assertGiven(members.reserved(height));
+        }
+        ByteString other = members.reservedAgain(5);
+
+        assertRefused(ask(other), "has known other bytes");
+        b.restart();
+        assertRefused(ask(other), "has known other bytes");
+        assertThat(b.keys.status().warnings())
+                .singleElement()
+                .asString()
+                .contains("RK-1225", "Only if you lowered it yourself");
+
+        assertThatThrownBy(() -> b.keys.acceptLowering(members.key.chainId(), HeightRoundStep.endOf(5))
+                        .join())
+                .hasMessageContaining("is not one to");
+        assertRefused(ask(other), "has known other bytes");
+        assertThat(b.keys.acceptLowering(members.key.chainId(), HeightRoundStep.endOf(4))
+                        .join())
+                .containsExactly(members.key);
+
+        assertGiven(other);
+        assertThat(b.keys.status().warnings()).isEmpty();
+    }
+
+    @Test
+    void givesNoShareThatItCannotRecord() throws IOException {
+        Files.writeString(members.get("b").home.resolve("given"), "a file in the place of the directory");
+
+        assertRefused(ask(members.reserved(1)), "cannot record");
+    }
+
+    @Test
+    void refusesOldPositionsAtWhichOthersHaveSigned() {
+        members.reserved(5);
+        assertGiven(members.reserved(6));
+
+        assertRefused(ask(members.reservedAgain(5)), "has known other bytes");
+    }
+
+    @Test
+    void keepsItsRecordThroughAPowerFailureThatTearsTheFirstCopy() throws Exception {
+        Holder b = members.get("b");
+        assertGiven(members.reserved(5));
+        Path record;
+        try (Stream<Path> files = Files.list(b.home.resolve("given"))) {
+            record = files.findFirst().orElseThrow();
+        }
+        Awaitility.await().atMost(ShareHolders.LIMIT).until(() -> {
+            b.keys.check();
+            return Files.size(record) > GivenShares.SECOND_COPY;
+        });
+        Files.write(record, new byte[100], StandardOpenOption.WRITE);
+        b.restart();
+
+        assertRefused(ask(members.reservedAgain(5)), "has known other bytes");
+        assertGiven(members.reserved(6));
+    }
+}

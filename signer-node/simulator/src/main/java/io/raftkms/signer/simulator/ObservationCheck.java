@@ -1,0 +1,63 @@
+package io.raftkms.signer.simulator;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.SignatureVerifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks an observation file after a run: no key may have signatures over different bytes for one height, round and
+ * step, and every signature must be valid. The check uses only the file, not the cluster.
+ *
+ * @param signatures number of checked signatures of votes and proposals
+ * @param violations what is wrong, one sentence each
+ */
+public record ObservationCheck(int signatures, List<String> violations) {
+    public static ObservationCheck of(Path file) throws IOException {
+        Map<String, String> signed = new LinkedHashMap<>();
+        List<String> violations = new ArrayList<>();
+        int signatures = 0;
+        for (String line : Files.readAllLines(file)) {
+            JsonNode seen = Observation.JSON.readTree(line);
+            if (!seen.get("event").asText().equals("signature")) {
+                continue;
+            }
+            verify(seen, violations);
+            if (seen.get("kind").asText().equals("extension")) {
+                continue;
+            }
+            signatures++;
+            String bytes = seen.get("sign_bytes").asText();
+            String before = signed.putIfAbsent(position(seen), bytes);
+            if (before != null && !before.equals(bytes)) {
+                violations.add("signed twice with different bytes: " + position(seen));
+            }
+        }
+        return new ObservationCheck(signatures, List.copyOf(violations));
+    }
+
+    private static String position(JsonNode seen) {
+        return seen.get("public_key").asText() + " " + seen.get("chain_id").asText() + " "
+                + seen.get("height").asLong() + "/" + seen.get("round").asInt() + "/"
+                + seen.get("step").asInt();
+    }
+
+    private static void verify(JsonNode seen, List<String> violations) {
+        ConsensusPublicKey key = ConsensusPublicKey.ofHex(seen.get("public_key").asText());
+        if (!SignatureVerifier.of(key).verifies(bytes(seen, "sign_bytes"), bytes(seen, "signature"))) {
+            violations.add("does not verify: " + position(seen));
+        }
+    }
+
+    private static ByteString bytes(JsonNode seen, String field) {
+        return ByteString.copyFrom(HexFormat.of().parseHex(seen.get(field).asText()));
+    }
+}

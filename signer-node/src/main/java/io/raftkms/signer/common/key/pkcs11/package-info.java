@@ -1,2 +1,0 @@
-/** Consensus keys in devices with a PKCS#11 module, called through JNA: Java's own provider for such modules has no EdDSA. */
-package io.raftkms.signer.common.key.pkcs11;

@@ -1,2 +1,0 @@
-/** Consensus keys in the transit engine of Vault or OpenBao. */
-package io.raftkms.signer.common.key.vault;

@@ -1,2 +1,0 @@
-/** Consensus keys in a YubiHSM 2. */
-package io.raftkms.signer.common.key.yubihsm;

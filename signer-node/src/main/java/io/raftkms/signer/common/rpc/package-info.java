@@ -1,5 +1,0 @@
-/**
- * The public RPC of validator nodes, as far as members and commands need it. Nothing from it lets a key sign more than
- * without it.
- */
-package io.raftkms.signer.common.rpc;

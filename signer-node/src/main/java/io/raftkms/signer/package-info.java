@@ -1,2 +1,0 @@
-/** The process, which connects protocol and consensus. */
-package io.raftkms.signer;
