@@ -37,6 +37,6 @@ final class EchoHandler implements PeerHandler {
 
     @Override
     public void refused(MessageCode fault, String detail) {
-        refusals.add(fault + " " + detail);
+        refusals.add(fault.name() + " " + detail);
     }
 }

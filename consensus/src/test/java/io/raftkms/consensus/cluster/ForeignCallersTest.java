@@ -117,7 +117,7 @@ class ForeignCallersTest {
                 strangersSettings(files, TestCluster.CLUSTER_ID),
                 "127.0.0.1",
                 Clock.systemUTC(),
-                (fault, detail) -> told.add(fault + " " + detail));
+                (fault, detail) -> told.add(fault.name() + " " + detail));
 
         assertThatThrownBy(() -> sign(tls)).isInstanceOf(Exception.class);
 

@@ -166,7 +166,7 @@ class TlsLifeTest extends OwnCluster {
                 .isInstanceOf(IOException.class);
         assertThat(cluster.handlers.get(other.self()).refusals)
                 .anySatisfy(text -> assertThat(text)
-                        .startsWith("TLS_CERTIFICATE_REVOKED")
+                        .startsWith("TLS_REVOKED")
                         .contains(renewed.self().toString(), serial + " is in revoked.txt"));
     }
 
@@ -200,7 +200,7 @@ class TlsLifeTest extends OwnCluster {
                 .isInstanceOf(IOException.class);
         assertThat(cluster.handlers.get(renewed.self()).refusals)
                 .anySatisfy(text -> assertThat(text)
-                        .startsWith("TLS_CERTIFICATE_EXPIRED")
+                        .startsWith("TLS_EXPIRED")
                         .contains(other.self().toString(), " is refused by this member of cluster "));
         assertThat(other.leadership().term()).isEqualTo(term);
         cluster.clock.setAhead(Duration.ZERO);

@@ -42,7 +42,7 @@ class MissedGroupTest {
                 new DataDirectory(data),
                 new RunRecord(B, 1, start(B), false, Optional.empty(), 0),
                 (fault, detail, cause) -> {
-                    throw new AssertionError(fault + ": " + detail, cause);
+                    throw new AssertionError(fault.name() + ": " + detail, cause);
                 });
         peers.updateDurably(file -> file.formedWith(Map.of(A, start(A), B, start(B), C, start(C))));
         evidence = new PeerEvidence(peers, System::nanoTime);

@@ -42,7 +42,7 @@ class PeerEvidenceTest {
         DataDirectory directory = new DataDirectory(Files.createDirectories(home.resolve("data")));
         RunRecord run = new RunRecord(SELF, 1, OWN_START, false, Optional.empty(), 0);
         peers = PeersStore.open(directory, run, (fault, detail, cause) -> {
-            throw new AssertionError(fault + ": " + detail, cause);
+            throw new AssertionError(fault.name() + ": " + detail, cause);
         });
         peers.updateDurably(file -> file.formedWith(Map.of(SELF, OWN_START)));
         evidence = new PeerEvidence(peers, () -> now.toNanos());

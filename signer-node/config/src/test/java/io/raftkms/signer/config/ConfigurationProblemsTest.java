@@ -440,14 +440,14 @@ class ConfigurationProblemsTest {
         String toml = "[[validator]]\nadr = \"h:1\"\nmax_height = 3\n[[chain]]\nid = \"\"\n[log]\nformat = \"xml\"\n";
 
         assertThat(problems(toml))
-                .extracting(problem -> problem.spot() + " " + problem.fault())
+                .extracting(problem -> problem.spot() + " " + problem.fault().name())
                 .containsExactly(
-                        "1:1 MISSING_KEY",
-                        "1:1 MISSING_KEY",
-                        "2:1 UNKNOWN_KEY",
-                        "3:1 WRONG_TYPE",
-                        "5:1 BAD_VALUE",
-                        "7:1 BAD_VALUE");
+                        "1:1 CONFIGURATION_MISSING_KEY",
+                        "1:1 CONFIGURATION_MISSING_KEY",
+                        "2:1 CONFIGURATION_UNKNOWN_KEY",
+                        "3:1 CONFIGURATION_WRONG_TYPE",
+                        "5:1 CONFIGURATION_BAD_VALUE",
+                        "7:1 CONFIGURATION_BAD_VALUE");
     }
 
     @Test

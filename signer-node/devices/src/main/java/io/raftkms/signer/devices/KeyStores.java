@@ -9,7 +9,6 @@ import io.raftkms.signer.config.KeySettings.DeviceSettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.signing.keys.ConsensusKey;
-import io.raftkms.signer.signing.keys.Cosigning;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -28,17 +27,14 @@ public final class KeyStores {
     private final SecretFile secrets;
     private final DeviceNotes notes;
     private final ShareUnlocker unlocker;
-    private final Cosigning cosigning;
 
-    /** Opens encrypted shares only with passphrases that are in files, and cannot sign with shares. */
+    /** Opens encrypted shares only with passphrases that are in files. */
     public KeyStores(SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes) {
-        this(files, secrets, notes, Passphrases.stored(secrets), Cosigning.NONE);
+        this(files, secrets, notes, Passphrases.stored(secrets));
     }
 
-    public KeyStores(
-            SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes, ShareUnlocker unlocker, Cosigning cosigning) {
+    public KeyStores(SoftsignKeyFile files, SecretFile secrets, DeviceNotes notes, ShareUnlocker unlocker) {
         this.unlocker = unlocker;
-        this.cosigning = cosigning;
         this.files = files;
         this.secrets = secrets;
         this.notes = notes;
@@ -88,7 +84,7 @@ public final class KeyStores {
             return new SoftsignConsensusKey(read(file));
         }
         if (settings instanceof ThresholdSettings share) {
-            return new ThresholdKey(read(share), cosigning);
+            return new ThresholdKey(read(share));
         }
         DeviceSettings device = (DeviceSettings) settings;
         return DeviceConsensusKey.open(device.name(), device(device), device.publicKey(), notes);

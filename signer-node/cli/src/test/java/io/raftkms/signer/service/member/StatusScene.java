@@ -155,7 +155,7 @@ final class StatusScene implements AutoCloseable {
                         RunningMember.start(
                                 configuration(name),
                                 "test",
-                                (fault, detail, cause) -> faults.add(name + ": " + fault + " " + detail),
+                                (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                                 Clock.systemUTC(),
                                 random,
                                 level -> {},

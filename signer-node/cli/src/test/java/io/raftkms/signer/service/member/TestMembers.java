@@ -107,7 +107,7 @@ final class TestMembers implements AutoCloseable {
                     RunningMember.start(
                             configuration(name),
                             "test",
-                            (fault, detail, cause) -> faults.add(name + ": " + fault + " " + detail),
+                            (fault, detail, cause) -> faults.add(name + ": " + fault.name() + " " + detail),
                             Clock.systemUTC(),
                             random,
                             level -> {},

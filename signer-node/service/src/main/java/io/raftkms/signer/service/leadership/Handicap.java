@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.leadership;
 
+/** What can speak against a member as leader. */
 public enum Handicap {
     KEYS("another member signs with more of the enrolled keys"),
     DISK_SPACE("its disk has hardly any space left"),

@@ -84,7 +84,7 @@ final class ClockWatch {
                         + ": waiting until the clock is right; check NTP");
         Vertx vertx = AdminServer.vertx();
         try (AdminServer admin = AdminServer.notYet(vertx, why)) {
-            RunningMember.listen(admin, configuration);
+            AdminSide.listen(admin, configuration);
             await(from.get(), clock, why);
         } finally {
             vertx.close().toCompletionStage().toCompletableFuture().join();

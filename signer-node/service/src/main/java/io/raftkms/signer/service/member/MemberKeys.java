@@ -8,6 +8,7 @@ import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.leadership.KeyWatch;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.PhaseTimes;
+import io.raftkms.signer.signing.keys.Cosigning;
 import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -123,6 +124,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     private final List<Loaded> open = new ArrayList<>();
     private final PhaseTimes times;
     private volatile Loaded current;
+    private Cosigning cosigning = Cosigning.NONE;
 
     /** @param times receives how long the keys take */
     MemberKeys(Loaded first, PhaseTimes times) {
@@ -130,8 +132,17 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         use(first);
     }
 
+    /** Shares are read before the member has joined its cluster. From now on they sign, also those of a later reload. */
+    synchronized void cosignWith(Cosigning otherMembers) {
+        cosigning = otherMembers;
+        current.ring().keys().forEach(key -> key.cosignWith(otherMembers));
+    }
+
     private synchronized void use(Loaded next) {
-        next.ring().keys().forEach(key -> key.measuredBy(times));
+        for (VerifiedKey key : next.ring().keys()) {
+            key.measuredBy(times);
+            key.cosignWith(cosigning);
+        }
         open.add(next);
         current = next;
     }

@@ -66,33 +66,20 @@ final class MemberReload {
 
     /**
      * @param started the configuration with which the member started
-     * @param openKeys encrypted keys that need no passphrase again
-     * @param stores opens keys, and asks nobody for a passphrase
      * @param logLevel applies a new log level
-     * @param scheduler wipes replaced keys later; not shut down here
      */
-    MemberReload(
-            Configuration started,
-            SecretFile secrets,
-            OpenKeys openKeys,
-            KeyStores stores,
-            MemberKeys keys,
-            ValidatorLinks links,
-            MemberCertificates certificates,
-            SiteDrills drills,
-            Consumer<LogSettings> logLevel,
-            ScheduledExecutorService scheduler) {
+    MemberReload(Configuration started, KeyParts loaded, MemberParts parts, Consumer<LogSettings> logLevel) {
         this.started = started;
-        this.secrets = secrets;
-        this.openKeys = openKeys;
-        this.stores = stores;
+        this.secrets = loaded.secrets();
+        this.openKeys = loaded.unlocked();
+        this.stores = loaded.withoutPrompt();
         this.level = started.log().level();
-        this.keys = keys;
-        this.links = links;
-        this.certificates = certificates;
-        this.drills = drills;
+        this.keys = loaded.keys();
+        this.links = parts.links().links();
+        this.certificates = parts.cluster().member().certificates();
+        this.drills = parts.links().drills();
         this.logLevel = logLevel;
-        this.scheduler = scheduler;
+        this.scheduler = parts.cluster().ticks();
     }
 
     /** @throws CommandException with every reason why the new files cannot be used; nothing has changed then */

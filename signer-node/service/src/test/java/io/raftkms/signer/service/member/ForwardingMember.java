@@ -63,7 +63,7 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
         member = RatisClusterMember.start(
                 Membership.settings(configuration),
                 this,
-                (fault, detail, cause) -> faults.add(fault + " " + detail),
+                (fault, detail, cause) -> faults.add(fault.name() + " " + detail),
                 Clock.systemUTC(),
                 AppliedObserver.NONE);
         VerifiedKey health = new VerifiedKey(signer, signer.publicKey(), System::nanoTime);

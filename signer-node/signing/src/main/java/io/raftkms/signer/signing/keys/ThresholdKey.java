@@ -14,12 +14,16 @@ public final class ThresholdKey implements ConsensusKey {
             "shares of the members", Integer.MAX_VALUE, false, Duration.ofSeconds(10), Duration.ofSeconds(5));
 
     private final ShareKeyFile file;
-    private final Cosigning cosigning;
+    private volatile Cosigning cosigning = Cosigning.NONE;
     private volatile boolean closed;
 
-    public ThresholdKey(ShareKeyFile file, Cosigning cosigning) {
+    public ThresholdKey(ShareKeyFile file) {
         this.file = file;
-        this.cosigning = cosigning;
+    }
+
+    /** Until this is called, every signature fails. */
+    void cosignWith(Cosigning otherMembers) {
+        cosigning = otherMembers;
     }
 
     public ShareKeyFile file() {

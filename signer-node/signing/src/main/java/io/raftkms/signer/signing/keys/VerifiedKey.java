@@ -100,6 +100,13 @@ public final class VerifiedKey implements AutoCloseable {
         times = listener;
     }
 
+    /** If this is a threshold key, it signs together with these members from now on. */
+    public void cosignWith(Cosigning otherMembers) {
+        if (key instanceof ThresholdKey shared) {
+            shared.cosignWith(otherMembers);
+        }
+    }
+
     public ConsensusPublicKey publicKey() {
         return enrolled;
     }

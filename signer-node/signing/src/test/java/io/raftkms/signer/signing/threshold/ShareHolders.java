@@ -262,7 +262,8 @@ final class ShareHolders implements AutoCloseable {
             }
             keys = new ThresholdKeys(
                     connected(), this, applied, home.resolve("given"), clock(), System::nanoTime, random);
-            own = new VerifiedKey(new ThresholdKey(open(), keys), key.publicKey());
+            own = new VerifiedKey(new ThresholdKey(open()), key.publicKey());
+            own.cosignWith(keys);
             CompletableFuture<byte[]> before = ended;
             ended = new CompletableFuture<>();
             before.completeExceptionally(new IOException("connection reset"));

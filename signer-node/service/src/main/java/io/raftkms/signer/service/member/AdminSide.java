@@ -1,0 +1,110 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.cluster.RatisClusterMember;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.AdminServer;
+import io.raftkms.signer.service.admin.CommandForwarding;
+import io.raftkms.signer.service.admin.ConfirmCommands;
+import io.raftkms.signer.service.admin.ExportCommands;
+import io.raftkms.signer.service.admin.ForwardedCommands;
+import io.raftkms.signer.service.admin.GroupCommands;
+import io.raftkms.signer.service.admin.GuessCommands;
+import io.raftkms.signer.service.admin.LeadershipCommands;
+import io.raftkms.signer.service.admin.LedgerCommands;
+import io.raftkms.signer.service.admin.MemberRoutes;
+import io.raftkms.signer.service.admin.PageRoutes;
+import io.raftkms.signer.service.admin.RecoveryCommands;
+import io.raftkms.signer.service.admin.RouteGroup;
+import io.raftkms.signer.service.admin.ThresholdCommands;
+import io.raftkms.signer.service.admin.UpgradeCommands;
+import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.chain.MarkCheck;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.status.ClusterView;
+import io.vertx.core.Vertx;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Opens the admin socket for commands and the HTTP port for reports, with the handlers of all routes. */
+final class AdminSide {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminSide.class);
+    private static final long CLOSE_SECONDS = 2;
+
+    private AdminSide() {}
+
+    /** @throws CommandException if the socket or the port cannot be opened */
+    static void open(Startup startup, MemberParts parts, StatusParts status, Supplier<ReloadReport> reload) {
+        Vertx vertx = AdminServer.vertx();
+        startup.open()
+                .onClose(() ->
+                        vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS));
+        List<RouteGroup> handlers = handlers(startup, parts, status, reload);
+        AdminServer admin = startup.open().add(AdminServer.of(vertx, status.view(), startup.metrics(), handlers));
+        listen(admin, startup.configuration());
+    }
+
+    /** Opens both sides and logs where they are. */
+    static void listen(AdminServer admin, Configuration configuration) {
+        admin.listenSocket(configuration.admin().socket());
+        String host = configuration.http().listen().host();
+        int port = admin.listenHttp(
+                configuration.http().listen(), configuration.http().isChosen(), "listen in [http]");
+        LOG.info(
+                "page: http://{}:{}/, command socket: {}",
+                host,
+                port,
+                configuration.admin().socket());
+    }
+
+    private static List<RouteGroup> handlers(
+            Startup startup, MemberParts parts, StatusParts status, Supplier<ReloadReport> reload) {
+        ClusterParts cluster = parts.cluster();
+        RatisClusterMember member = cluster.member();
+        String clusterId = cluster.settings().clusterId();
+        MemberKeys keys = parts.keys();
+        SigningParts signing = parts.signing();
+        LinkParts links = parts.links();
+        ClusterView view = status.view();
+        LedgerCommands commands = new LedgerCommands(
+                member,
+                view,
+                keys::ids,
+                () -> FirstMarks.of(startup.configuration().home()),
+                new MarkCheck(member, keys::chains, links.blocking(), System::nanoTime));
+        ExportSignatures signatures =
+                new ExportSignatures(keys, startup.configuration().tls(), startup.random());
+        return List.of(
+                new CommandForwarding(member, view),
+                router -> cluster.calls()
+                        .serve(
+                                PeerCalls.COMMAND,
+                                new ForwardedCommands(member, commands, router, cluster::auditForwarded)),
+                new RecoveryCommands(member, commands, clusterId, keys::ids),
+                commands,
+                new ConfirmCommands(member, commands, signing.confirmations()),
+                new ExportCommands(
+                        member,
+                        commands,
+                        clusterId,
+                        signatures,
+                        signatures,
+                        signing.guesses()::beforeHandover,
+                        signing.signedHeights()::isAheadOfLedger,
+                        startup.clock()),
+                new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
+                new GroupCommands(member, view, cluster.shares().status()::whyNeeded),
+                new ThresholdCommands(cluster.shares()),
+                links.revoked(),
+                new UpgradeCommands(member, commands, KnownVersions.newest()),
+                new LeadershipCommands(member, view, parts.health().drain()),
+                links.drills().routes(view),
+                new PageRoutes(member, status.answers()),
+                new MemberRoutes(
+                        member, status.answers(), member.certificates(), reload, startup.clock(), links.blocking()));
+    }
+}

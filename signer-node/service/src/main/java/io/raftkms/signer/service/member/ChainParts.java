@@ -1,0 +1,34 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.chain.CommitWatch;
+import io.raftkms.signer.service.chain.MarkConfirmations;
+import io.raftkms.signer.service.chain.ProposalListener;
+import io.raftkms.signer.service.chain.ProposalWatch;
+import io.raftkms.signer.service.chain.VotingShare;
+import java.time.Duration;
+
+/** The watches that read chains through RPC. */
+record ChainParts(
+        CommitWatch commits, ProposalWatch proposals, VotingShare votingShare, MarkConfirmations confirmations) {
+    static ChainParts prepare(Startup startup, MemberKeys keys, ClusterParts cluster, SigningParts signing) {
+        ProposalListener expect = (key, proposal) ->
+                signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
+        return new ChainParts(
+                new CommitWatch(cluster.member(), keys::chains, startup.metrics(), System::nanoTime),
+                new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect),
+                signing.votingShare(),
+                signing.confirmations());
+    }
+
+    void watch(Startup startup, ClusterParts cluster) {
+        Duration pause = CommitWatch.CHECK_INTERVAL;
+        // On a thread of its own: a node that hangs must not delay any other check.
+        PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the comparison of commits", () -> {
+            votingShare.check();
+            commits.check();
+        });
+        PeriodicCheck.start(cluster.checks(), pause, "the watch for proposals", proposals::check);
+        PeriodicCheck.start(cluster.checks(), pause, "the confirmation of marks", confirmations::check);
+    }
+}

@@ -1,0 +1,43 @@
+package io.raftkms.signer.service.member;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.signer.config.TlsSettings;
+import io.raftkms.signer.service.admin.BundleSigner;
+import io.raftkms.signer.service.admin.MarkSigner;
+import io.raftkms.signer.service.export.Bundle;
+import io.raftkms.signer.service.export.SignedBundle;
+import io.raftkms.signer.signing.keys.KeyUnusableException;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The signatures in an export. State files of other signers contain the last signature, so the key signs the bytes that
+ * were reserved at the mark once more. Besides {@code Release}, this is the only caller of {@link VerifiedKey#sign}.
+ */
+record ExportSignatures(MemberKeys keys, TlsSettings tls, SecureRandom random) implements MarkSigner, BundleSigner {
+    private static final Duration LIMIT = Duration.ofSeconds(3);
+
+    @Override
+    public CompletableFuture<ByteString> sign(KeyId key, ByteString reservedBytes) {
+        return keys.find(key)
+                .map(found -> found.sign(reservedBytes, LIMIT))
+                .orElseGet(() ->
+                        CompletableFuture.failedFuture(new KeyUnusableException("this member has no such key", null)));
+    }
+
+    /** Reads the files anew every time, since certificates are renewed while the member runs. */
+    @Override
+    public byte[] signed(Bundle bundle) throws GeneralSecurityException {
+        try {
+            return SignedBundle.sign(
+                    bundle, PemFiles.certificates(tls.certificate()).get(0), PemFiles.privateKey(tls.key()), random);
+        } catch (MemberFaultException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.devices.DeviceNotes;
+import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.OpenKeys;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys of a member, and what a reload needs to open them again.
+ *
+ * @param unlocked encrypted keys that need no passphrase again
+ * @param withoutPrompt opens keys, and asks nobody for a passphrase
+ */
+record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt) {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyParts.class);
+
+    /** Opens every key, and may ask for a passphrase. Nothing has been sent to another member yet. */
+    static KeyParts load(Startup startup) throws KeyFaultException {
+        Configuration configuration = startup.configuration();
+        SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
+        secrets.requirePrivate(configuration.tls().key());
+        OpenKeys unlocked = startup.open().add(new OpenKeys());
+        Function<Passphrases, KeyStores> storesWith = passphrases -> new KeyStores(
+                new SoftsignKeyFile(secrets, unlocked.orElse(passphrases)),
+                secrets,
+                DeviceNotes.of(configuration.dataDirectory()),
+                unlocked.sharesOrElse(passphrases));
+
+        MemberKeys.Loaded loaded = MemberKeys.Loaded.of(
+                configuration,
+                configuration.isKeyless(),
+                secrets,
+                storesWith.apply(Passphrases.storedOrTyped(secrets)));
+        MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics()));
+        loaded.reused().forEach(ReusedKey::warn);
+        for (KeyId key : keys.ids()) {
+            configuration
+                    .chain(key.chainId())
+                    .ifPresent(chain -> LOG.info(
+                            "key of chain {}: {}", chain.id(), chain.keyFormat().text(key.publicKey())));
+        }
+        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)));
+    }
+}

@@ -1,0 +1,105 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.cluster.RatisClusterMember;
+import io.raftkms.consensus.names.HostNames;
+import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.admin.RevokedRelays;
+import io.raftkms.signer.service.admin.SiteDrills;
+import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.metrics.RecentAnswers;
+import io.raftkms.signer.signing.link.DecisionLog;
+import io.raftkms.signer.signing.link.LinkEvents;
+import io.raftkms.signer.signing.link.LinkTimings;
+import io.raftkms.signer.signing.link.RelayedRequests;
+import io.raftkms.signer.signing.link.ValidatorLinks;
+import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * The two ways on which requests come in: this member's links to validator nodes, and the calls of relays.
+ *
+ * @param blocking for work of relays and commands that waits for files or nodes
+ */
+record LinkParts(
+        ValidatorLinks links,
+        ClusterLeaderWatch leaderWatch,
+        RecentAnswers recent,
+        RevokedRelays revoked,
+        RelayedRequests relayed,
+        RelayCalls relays,
+        SiteDrills drills,
+        ExecutorService blocking) {
+    private static final int BLOCKING_THREADS = 4;
+
+    /** The links do not dial yet. */
+    static LinkParts prepare(
+            Startup startup, MemberKeys keys, ClusterParts cluster, HealthParts health, SigningParts signing)
+            throws MemberFaultException {
+        RatisClusterMember member = cluster.member();
+        Duration leaderless = cluster.leaderless();
+        ClusterLeaderWatch leaderWatch =
+                new ClusterLeaderWatch(member, leaderless, signing.shown()::links, System::nanoTime, cluster.ticks());
+        RecentAnswers recent = new RecentAnswers(System::nanoTime);
+        List<LinkEvents> events =
+                new ArrayList<>(List.of(new DecisionLog(), startup.metrics(), recent, signing.suspects()));
+        cluster.audit().ifPresent(events::add);
+        LinkCollaborators collaborators = new LinkCollaborators(
+                LinkTimings.standard(leaderless),
+                signing.signatures(),
+                leaderWatch,
+                events,
+                startup.clock(),
+                HostNames.ofTheSystem()::addresses,
+                chain -> mayBeEnrolled(member, chain),
+                chain -> mayBeEnrolled(member, chain) && member.group().voters().size() > 1);
+        ValidatorLinks links = startup.open()
+                .add(new ValidatorLinks(
+                        keys.current().plan().settings(), collaborators, startup.random(), member.silence()));
+
+        ExecutorService blocking = startup.open()
+                .addThreads(Executors.newFixedThreadPool(BLOCKING_THREADS, DaemonThreads.named("admin-work")));
+        RevokedRelays revoked = new RevokedRelays(member, cluster.data(), blocking);
+        cluster.calls().serve(PeerCalls.REVOKED_RELAYS, revoked);
+        PeriodicCheck.start(
+                cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
+        RelayedRequests relayed = new RelayedRequests(
+                signing.signatures(), revoked::whyBarred, key -> keys.find(key).isPresent(), events, System::nanoTime);
+        RelayCalls relays = new RelayCalls(
+                member,
+                leaderless,
+                revoked::whyBarred,
+                signing.shown()::keys,
+                health.candidacy()::hasNoReason,
+                startup.clock(),
+                System::nanoTime);
+
+        SiteDrills drills =
+                new SiteDrills(member, member.silence(), cluster::auditForwarded, cluster.ticks(), System::nanoTime);
+        drills.useSite(startup.configuration().cluster());
+        cluster.calls().serve(PeerCalls.DRILL, drills);
+        return new LinkParts(links, leaderWatch, recent, revoked, relayed, relays, drills, blocking);
+    }
+
+    /** The last step of a start, so that the links close first. The admin side reports until their last answer. */
+    void dial(Startup startup, ClusterParts cluster) {
+        // Closing twice does nothing.
+        startup.open().onClose(links);
+        // Links cannot close during a drill's silence.
+        startup.open().onClose(cluster.member().silence()::endForGood);
+        links.start();
+    }
+
+    /** While the ledger is not complete again, any chain may be one of its chains. */
+    private static boolean mayBeEnrolled(ClusterMember member, String chain) {
+        return !member.caughtUp()
+                || member.ledger().keys().stream()
+                        .anyMatch(key -> !key.sealed() && key.key().chainId().equals(chain));
+    }
+}

@@ -1,0 +1,120 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.signer.devices.StrayKeyFile;
+import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.admin.SiteDrills;
+import io.raftkms.signer.service.admin.UpgradeCommands;
+import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.report.ChainFacts;
+import io.raftkms.signer.service.report.ConfigurationPaths;
+import io.raftkms.signer.service.report.LinkFacts;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.MemberPlace;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Collects what this member tells the other members and its operator about itself. Thread-safe. */
+final class LocalFacts {
+    private static final Duration STRAY_KEY_SEARCH = Duration.ofSeconds(10);
+
+    private final Startup startup;
+    private final MemberParts parts;
+    private final String file;
+    private volatile List<String> strayKeyFiles = List.of();
+
+    LocalFacts(Startup startup, MemberParts parts) {
+        this.startup = startup;
+        this.parts = parts;
+        this.file = startup.configuration().file().toAbsolutePath().toString();
+    }
+
+    /** Looks for key files that the configuration does not name, now and regularly. */
+    void searchForStrayKeys(SecretFile secrets) {
+        Runnable search =
+                () -> strayKeyFiles = StrayKeyFile.in(parts.keys().current().configuration(), secrets).stream()
+                        .map(StrayKeyFile::warning)
+                        .toList();
+        PeriodicCheck.startNow(
+                parts.cluster().checks(),
+                STRAY_KEY_SEARCH,
+                "the search for key files",
+                () -> parts.links().blocking().execute(search));
+    }
+
+    MemberFacts read() {
+        return new MemberFacts(
+                startup.version(),
+                LinkFacts.of(parts.links().links().status(), startup.clock().instant()),
+                parts.keys().facts(),
+                parts.health().disk().facts(),
+                place(),
+                parts.health().certificates().facts(),
+                alarms(),
+                startup.clock().millis(),
+                warnings(),
+                null,
+                parts.links().relays().relays(),
+                file,
+                ChainFacts.of(
+                        parts.cluster().member().ledger(),
+                        parts.keys().ids(),
+                        this::enrollingCommand,
+                        parts.chains().commits().observations(),
+                        parts.cluster().shares().status().unacceptedLowerings()));
+    }
+
+    /** The command that enrols a key, ready to be pasted. */
+    String enrollingCommand(KeyId key) {
+        return pasteable(FirstMarks.of(startup.configuration().home()).command(key));
+    }
+
+    private MemberPlace place() {
+        HealthParts health = parts.health();
+        SiteDrills drills = parts.links().drills();
+        return new MemberPlace(
+                health.drain().drained(),
+                parts.cluster().member().status().appliedIndex(),
+                KnownVersions.newest(),
+                health.membership().drift(),
+                startup.configuration().neverLeader(),
+                health.candidacy()
+                        .leadsDespite()
+                        .orElse(parts.placement().placement().whyThisMemberLeads()),
+                MemberFacts.Guessed.of(startup.metrics().guesses()),
+                drills.site(),
+                drills.running(),
+                parts.cluster().shares().status().facts());
+    }
+
+    private List<String> alarms() {
+        return Stream.concat(
+                        parts.chains().confirmations().warnings().stream(),
+                        parts.chains().commits().warnings().stream())
+                .map(this::pasteable)
+                .toList();
+    }
+
+    private List<String> warnings() {
+        List<String> all = new ArrayList<>(parts.keys().warnings());
+        all.addAll(parts.placement().keyWatch().warnings());
+        all.addAll(parts.cluster().shares().status().warnings());
+        all.addAll(strayKeyFiles);
+        parts.health().clock().warning().ifPresent(all::add);
+        all.addAll(parts.signing().suspects().warnings());
+        all.addAll(parts.chains().proposals().warnings());
+        all.addAll(parts.chains().votingShare().warnings());
+        parts.links().revoked().warning().ifPresent(all::add);
+        UpgradeCommands.warning(parts.cluster().member()).ifPresent(all::add);
+        parts.signing().signedHeightsFile().flatMap(SignedHeightsFile::warning).ifPresent(all::add);
+        return all.stream().map(this::pasteable).toList();
+    }
+
+    private String pasteable(String text) {
+        return ConfigurationPaths.fill(text, file);
+    }
+}

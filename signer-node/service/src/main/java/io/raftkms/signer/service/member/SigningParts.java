@@ -1,0 +1,122 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.DaemonThreads;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.signer.service.PeriodicCheck;
+import io.raftkms.signer.service.admin.GuessReturns;
+import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.chain.MarkConfirmations;
+import io.raftkms.signer.service.chain.VotingShare;
+import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.signing.leader.ClusterSignatureService;
+import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
+import io.raftkms.signer.signing.leader.DecisionListener;
+import io.raftkms.signer.signing.leader.Guesses;
+import io.raftkms.signer.signing.leader.LeaderSigning;
+import io.raftkms.signer.signing.leader.Release;
+import io.raftkms.signer.signing.leader.RequestOrigins;
+import io.raftkms.signer.signing.leader.SignedHeightsRecord;
+import io.raftkms.signer.signing.leader.SigningConditions;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/**
+ * How a request gets its signature, on this member or on the leader.
+ *
+ * @param signedHeightsFile only on a single member
+ * @param run differs for each start, and marks the guesses of this one
+ */
+record SigningParts(
+        ClusterSignatureService signatures,
+        LeaderSigning leader,
+        ShownKeys shown,
+        RequestOrigins origins,
+        SuspectRequests suspects,
+        Optional<SignedHeightsFile> signedHeightsFile,
+        SignedHeightsRecord signedHeights,
+        VotingShare votingShare,
+        MarkConfirmations confirmations,
+        Guesses guesses,
+        GuessFile signedGuesses,
+        long run) {
+    static SigningParts start(Startup startup, MemberKeys keys, ClusterParts cluster) {
+        ClusterMember member = cluster.member();
+        SignerMetrics metrics = startup.metrics();
+
+        // The facts outside of the ledger on which a signature depends.
+        Optional<SignedHeightsFile> file = recordSignedHeights(startup, cluster);
+        SignedHeightsRecord signedHeights = file.isPresent() ? file.get() : SignedHeightsRecord.NONE;
+        GuessFile signedGuesses = startup.open().add(new GuessFile(cluster.data()));
+        VotingShare votingShare = new VotingShare(keys::chains, keys::ids, System::nanoTime);
+        ExecutorService chainReaders =
+                startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("mark-confirmation")));
+        MarkConfirmations confirmations =
+                new MarkConfirmations(member, keys::chains, chainReaders, startup.clock(), System::nanoTime);
+        SigningConditions conditions = new SigningConditions(keys, votingShare, signedHeights, confirmations::counts);
+
+        // The way of a request, from its end to its beginning.
+        SuspectRequests suspects = new SuspectRequests(System::nanoTime);
+        Release release = new Release(keys::find, signedHeights, reason -> {
+            metrics.refused(reason);
+            suspects.refused(reason);
+        });
+        long run = startup.random().nextLong();
+        Guesses guesses = new Guesses(
+                member,
+                conditions,
+                run,
+                metrics::guessed,
+                signedGuesses,
+                release::signAhead,
+                startup.clock(),
+                System::nanoTime);
+        returnUnusedGuesses(startup, cluster, guesses);
+        RequestOrigins origins = new RequestOrigins(System::nanoTime);
+        DecisionListener unlogged =
+                cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
+        LeaderSigning leader = new LeaderSigning(
+                member, release, System::nanoTime, unlogged, metrics, origins, conditions, guesses, cluster.ticks());
+        ShownKeys shown = new ShownKeys(member, () -> keys.current().offer());
+        HoldLimits hold = new HoldLimits(HoldLimits.HOLD, cluster.leaderless(), System::nanoTime);
+        ClusterSignatureService signatures =
+                new ClusterSignatureService(member, leader, shown::of, hold, cluster.ticks(), metrics);
+
+        return new SigningParts(
+                signatures,
+                leader,
+                shown,
+                origins,
+                suspects,
+                file,
+                signedHeights,
+                votingShare,
+                confirmations,
+                guesses,
+                signedGuesses,
+                run);
+    }
+
+    /** A single member has no other member that could notice an old copy of its data directory. */
+    private static Optional<SignedHeightsFile> recordSignedHeights(Startup startup, ClusterParts cluster) {
+        if (cluster.settings().members().size() != 1) {
+            return Optional.empty();
+        }
+        SignedHeightsFile file =
+                new SignedHeightsFile(cluster.member(), startup.configuration().home());
+        file.start(cluster.checks());
+        startup.open().onClose(file::check);
+        return Optional.of(file);
+    }
+
+    private static void returnUnusedGuesses(Startup startup, ClusterParts cluster, Guesses guesses) {
+        cluster.member().beforeHandover(guesses::beforeHandover);
+        GuessReturns returns = new GuessReturns(cluster.member(), guesses::unused, guesses::mayReturnOfEarlierRun);
+        cluster.calls().serve(PeerCalls.RETURN_GUESS, returns);
+        PeriodicCheck.start(cluster.checks(), GuessReturns.CHECK_INTERVAL, "the return of guesses", returns::check);
+        startup.open().onClose(() -> {
+            guesses.stop();
+            returns.returnAll().join();
+        });
+    }
+}

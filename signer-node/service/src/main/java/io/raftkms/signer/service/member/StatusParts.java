@@ -1,0 +1,60 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.signer.service.leadership.Handicap;
+import io.raftkms.signer.service.metrics.MetricFamily;
+import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.status.AnswersView;
+import io.raftkms.signer.service.status.ClusterView;
+import io.raftkms.signer.service.status.ReadinessLog;
+import io.raftkms.signer.signing.keys.SecretFile;
+
+/** The views of the whole cluster that this member shows, and its gauges. */
+record StatusParts(ClusterView view, AnswersView answers) {
+    /** From here on, the peer port answers every call but forwarded commands. */
+    static StatusParts publish(Startup startup, MemberParts parts, SecretFile secrets) {
+        ClusterParts cluster = parts.cluster();
+        LinkParts links = parts.links();
+        LocalFacts facts = new LocalFacts(startup, parts);
+        facts.searchForStrayKeys(secrets);
+        ClusterView view = new ClusterView(
+                cluster.member(),
+                cluster.settings().clusterId(),
+                facts::read,
+                parts.keys()::ids,
+                () -> parts.health().candidacy().hasReason(Handicap.KEYS),
+                cluster.leaderless(),
+                cluster.joiner(),
+                facts::enrollingCommand);
+        AnswersView answers = new AnswersView(cluster.member(), links.recent());
+        cluster.peers()
+                .serve(new PeerCallHandler.Served(
+                        parts.signing().leader(), view, answers, links.relayed(), links.relays()));
+        new ReadinessLog(view::recent).start(cluster.checks());
+        addGauges(startup, parts, view);
+        return new StatusParts(view, answers);
+    }
+
+    private static void addGauges(Startup startup, MemberParts parts, ClusterView view) {
+        ClusterParts cluster = parts.cluster();
+        HealthParts health = parts.health();
+        ClusterLeaderWatch leaderWatch = parts.links().leaderWatch();
+        SignerMetrics metrics = startup.metrics();
+        MemberGauges gauges = new MemberGauges(metrics);
+        gauges.ofProcess(startup.version(), startup.clock());
+        gauges.ofMember(cluster.member());
+        gauges.ofFollowers(cluster.member()::status, cluster.leaderless());
+        gauges.ofKeys(cluster.member(), parts.keys()::ids);
+        gauges.ofLinks(parts.links().links()::status);
+        gauges.ofStatus(view::recent);
+        gauges.ofDisk(health.disk()::space);
+        gauges.ofRaftSpace(() -> RaftSpace.of(cluster.data()), cluster.checks());
+        cluster.audit().ifPresent(gauges::ofAudit);
+        metrics.gauge(MetricFamily.REQUESTS_HELD.series(), parts.signing().signatures()::waiting);
+        metrics.gauge(MetricFamily.LEADER_CHANGES.series(), leaderWatch::leaderChanges);
+        metrics.gauge(MetricFamily.LEADERLESS.series(), leaderWatch::leaderlessSeconds);
+        metrics.gauge(MetricFamily.CERTIFICATE_LEFT.series(), health.certificates()::ownSecondsLeft);
+        metrics.gauge(MetricFamily.CA_LEFT.series(), health.certificates()::authoritySecondsLeft);
+        metrics.gauge(MetricFamily.DRAINED.series(), () -> health.drain().drained() ? 1 : 0);
+    }
+}
