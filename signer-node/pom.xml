@@ -14,7 +14,7 @@
   <name>raftkms signer-node</name>
   <description>The modules of the program above protocol and consensus</description>
 
-  <!-- signing <- config <- devices <- service <- cli; cloud plugs into devices; simulator stands apart. docs/architecture.md -->
+  <!-- docs/architecture.md shows which module depends on which. -->
   <modules>
     <module>simulator</module>
     <module>signing</module>

@@ -4,37 +4,14 @@ package io.raftkms.consensus.cluster;
 public final class GroupChangeException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** The kind of failure, for callers that react differently to each. */
-    public enum Reason {
-        /** Only a leader that is ready can change the membership. */
-        NOT_LEADER,
-        /** Another change is in progress, or happened since the caller read the membership. */
-        CONFLICT,
-        /**
-         * The change is impossible, for example because the new member already exists or the member to remove does
-         * not.
-         */
-        NO_SUCH_CHANGE,
-        QUORUM,
-        /** After the change the cluster would have too few voters to survive the loss of one. */
-        TOO_FEW,
-        /** The status of the member to be added shows that it must not be added. */
-        UNFIT,
-        LEADS,
-        /** A member that is needed for the change does not answer or did not catch up. */
-        NO_ANSWER,
-        /** It is unknown whether the change was committed: read the current membership. */
-        UNKNOWN
-    }
+    private final GroupChangeFailure reason;
 
-    private final Reason reason;
-
-    public GroupChangeException(Reason reason, String message, Throwable cause) {
+    public GroupChangeException(GroupChangeFailure reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
     }
 
-    public Reason reason() {
+    public GroupChangeFailure reason() {
         return reason;
     }
 }

@@ -1,14 +1,14 @@
 package io.raftkms.consensus.cluster;
 
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.CONFLICT;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.LEADS;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NOT_LEADER;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NO_ANSWER;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.NO_SUCH_CHANGE;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.QUORUM;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.TOO_FEW;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.UNFIT;
-import static io.raftkms.consensus.cluster.GroupChangeException.Reason.UNKNOWN;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.CONFLICT;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.LEADS;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.NOT_LEADER;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.NO_ANSWER;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.NO_SUCH_CHANGE;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.QUORUM;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.TOO_FEW;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.UNFIT;
+import static io.raftkms.consensus.cluster.GroupChangeFailure.UNKNOWN;
 
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
@@ -16,7 +16,6 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RaftRole;
-import io.raftkms.consensus.cluster.GroupChangeException.Reason;
 import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.DivisionView;
 import java.io.IOException;
@@ -323,7 +322,7 @@ final class GroupChanges {
                         : new GroupChangeException(reasonOf(cause), PlainCause.of(cause), cause));
     }
 
-    private static Reason reasonOf(Throwable cause) {
+    private static GroupChangeFailure reasonOf(Throwable cause) {
         if (cause instanceof ReconfigurationInProgressException || cause instanceof SetConfigurationException) {
             return CONFLICT;
         }
@@ -340,7 +339,7 @@ final class GroupChanges {
         return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
-    private static <T> CompletableFuture<T> failed(Reason reason, String why) {
+    private static <T> CompletableFuture<T> failed(GroupChangeFailure reason, String why) {
         return CompletableFuture.failedFuture(new GroupChangeException(reason, why, null));
     }
 }

@@ -491,7 +491,7 @@ public final class RatisClusterMember implements ClusterMember {
             GroupChange change, GroupConfiguration from, Duration timeout) {
         return raft().map(running -> running.changes.start(change, from, timeout))
                 .orElseGet(() -> CompletableFuture.failedFuture(new GroupChangeException(
-                        GroupChangeException.Reason.NOT_LEADER, "Raft is not running on this member yet", null)));
+                        GroupChangeFailure.NOT_LEADER, "Raft is not running on this member yet", null)));
     }
 
     @Override

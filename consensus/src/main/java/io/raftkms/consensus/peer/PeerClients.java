@@ -211,7 +211,7 @@ public final class PeerClients implements AutoCloseable {
         return call(to, PeerMethods.STATUS, request, deadline);
     }
 
-    /** Sends a hello request: see {@code consensus.memory}. */
+    /** Sends a hello request: see {@code consensus.hello}. */
     public CompletableFuture<byte[]> hello(MemberId to, byte[] request, Duration deadline) {
         return call(to, PeerMethods.HELLO, request, deadline);
     }

@@ -16,7 +16,7 @@
  *     {@code LeaderElection.ServerInterface}, not of {@code RaftServerImpl}, and nobody waits for an election that was
  *     shut down. An old election can overwrite the vote file with an older vote<td>{@code initElection} runs under the
  *     monitor of {@code RaftServerImpl} and checks there that its election is the current one
- * <tr><td>{@code VoteDirectoryFsync}, {@code DurableVoteRpc} (consensus.memory)<td>{@code AtomicFileOutputStream.close},
+ * <tr><td>{@code VoteDirectoryFsync} (consensus.storage), {@code DurableVoteRpc}<td>{@code AtomicFileOutputStream.close},
  *     with which {@code RaftStorageMetadataFileImpl} writes term and vote, renames the file without an fsync of its
  *     directory. After a power failure the older vote can be back<td>{@code close} forces the directory
  * <tr><td>{@code MemberThreads.isElectionRunning} *, {@code DivisionWatch}<td>if {@code LeaderElection.runImpl} ends with an

@@ -35,12 +35,12 @@ class GroupChangesTest {
         assertThat(failure())
                 .isInstanceOfSatisfying(
                         GroupChangeException.class,
-                        first -> assertThat(first.reason()).isEqualTo(GroupChangeException.Reason.UNKNOWN))
+                        first -> assertThat(first.reason()).isEqualTo(GroupChangeFailure.UNKNOWN))
                 .hasMessageContaining("the division is closed");
         assertThat(failure())
                 .isInstanceOfSatisfying(
                         GroupChangeException.class,
-                        second -> assertThat(second.reason()).isEqualTo(GroupChangeException.Reason.NOT_LEADER));
+                        second -> assertThat(second.reason()).isEqualTo(GroupChangeFailure.NOT_LEADER));
     }
 
     private Throwable failure() {

@@ -168,7 +168,7 @@ class MembershipTest extends OwnCluster {
         join("d", false);
         MemberSettings.Member late = cluster.joiner("e", false);
 
-        assertThat(reason(new GroupChange.Add(late), before)).isEqualTo(GroupChangeException.Reason.CONFLICT);
+        assertThat(reason(new GroupChange.Add(late), before)).isEqualTo(GroupChangeFailure.CONFLICT);
     }
 
     @Test
@@ -182,7 +182,7 @@ class MembershipTest extends OwnCluster {
         CompletableFuture<GroupConfiguration> first =
                 leader.changeGroup(new GroupChange.Add(one), group, TestCluster.PATIENCE);
         assertThat(reason(new GroupChange.Remove(cluster.follower().self()), group))
-                .isEqualTo(GroupChangeException.Reason.CONFLICT);
+                .isEqualTo(GroupChangeFailure.CONFLICT);
         first.join();
     }
 
@@ -202,10 +202,10 @@ class MembershipTest extends OwnCluster {
                 .until(() -> reason(
                                 new GroupChange.Remove(others.get(2)),
                                 cluster.leader().group())
-                        == GroupChangeException.Reason.QUORUM);
+                        == GroupChangeFailure.QUORUM);
 
         assertThat(reason(new GroupChange.Remove(leader), cluster.leader().group()))
-                .isEqualTo(GroupChangeException.Reason.LEADS);
+                .isEqualTo(GroupChangeFailure.LEADS);
         cluster.change(new GroupChange.Remove(others.get(0)));
         cluster.change(new GroupChange.Remove(others.get(1)));
         assertThat(cluster.leader().group().voters()).containsExactlyInAnyOrder(leader, others.get(2), others.get(3));
@@ -218,7 +218,7 @@ class MembershipTest extends OwnCluster {
         MemberSettings.Member absent = cluster.joiner("d", false);
 
         assertThat(reason(new GroupChange.Add(absent), cluster.leader().group()))
-                .isEqualTo(GroupChangeException.Reason.NO_ANSWER);
+                .isEqualTo(GroupChangeFailure.NO_ANSWER);
         votes(1);
     }
 
@@ -372,7 +372,7 @@ class MembershipTest extends OwnCluster {
         cluster.closeEnded(gone);
     }
 
-    private GroupChangeException.Reason reason(GroupChange change, GroupConfiguration from) {
+    private GroupChangeFailure reason(GroupChange change, GroupConfiguration from) {
         return refused(change, from).reason();
     }
 

@@ -45,14 +45,14 @@ class SmallGroupsTest extends OwnCluster {
         GroupChangeException refused =
                 refused(new GroupChange.Add(joiner, answer -> Optional.of("it answers with " + answer.length)));
 
-        assertThat(refused.reason()).isEqualTo(GroupChangeException.Reason.UNFIT);
+        assertThat(refused.reason()).isEqualTo(GroupChangeFailure.UNFIT);
         assertThat(refused).hasMessageContaining("it answers with ");
         assertThat(cluster.leader().group().voters()).hasSize(3);
     }
 
     private void assertTooFew(GroupChange change, String text) {
         GroupChangeException refused = refused(change);
-        assertThat(refused.reason()).isEqualTo(GroupChangeException.Reason.TOO_FEW);
+        assertThat(refused.reason()).isEqualTo(GroupChangeFailure.TOO_FEW);
         assertThat(refused).hasMessageContaining(text);
     }
 

@@ -106,8 +106,7 @@ public final class TestCluster implements AutoCloseable {
             return Optional.of(
                     leader.changeGroup(change, leader.group(), PATIENCE).join());
         } catch (CompletionException e) {
-            if (e.getCause() instanceof GroupChangeException why
-                    && why.reason() == GroupChangeException.Reason.NOT_LEADER) {
+            if (e.getCause() instanceof GroupChangeException why && why.reason() == GroupChangeFailure.NOT_LEADER) {
                 return Optional.empty();
             }
             throw e;

@@ -5,7 +5,6 @@ import static java.util.Map.entry;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import java.io.ByteArrayInputStream;
@@ -126,14 +125,14 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
 
     static FileFormatException damaged(String found) {
         return new FileFormatException(
-                FileKind.ENCRYPTED_KEY, Problem.MALFORMED, "", found, "a whole encrypted private key in PEM");
+                FileKind.ENCRYPTED_KEY, FileProblem.MALFORMED, "", found, "a whole encrypted private key in PEM");
     }
 
     /**
      * Opens the key. This takes up to 32 MiB of memory.
      *
      * @return the Ed25519 seed, which the caller destroys
-     * @throws FileFormatException with {@link Problem#WRONG_PASSPHRASE}; with {@link Problem#UNSUPPORTED_KEY} for a key
+     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE}; with {@link FileProblem#UNSUPPORTED_KEY} for a key
      *     of another type; otherwise if the file was changed
      */
     public SecretSeed open(Passphrase passphrase) throws FileFormatException {
@@ -234,7 +233,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             if (!found.equals(expected)) {
                 throw new FileFormatException(
                         FileKind.ENCRYPTED_KEY,
-                        Problem.BAD_VALUE,
+                        FileProblem.BAD_VALUE,
                         "",
                         "encryption with " + AlgorithmName.of(found),
                         "scrypt and AES-256-CBC, as openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc writes it");
@@ -259,7 +258,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             if (cost > MOST_COST || lanes > MOST_LANES || memory > MOST_MEMORY) {
                 throw new FileFormatException(
                         FileKind.ENCRYPTED_KEY,
-                        Problem.TOO_LARGE,
+                        FileProblem.TOO_LARGE,
                         "",
                         "scrypt with N=" + cost + ", r=" + blockSize + ", p=" + lanes,
                         "at most N=" + MOST_COST + ", p=" + MOST_LANES + " and 32 MiB; OpenSSL's defaults need 16 MiB");
@@ -355,7 +354,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             if (algorithm < 0) {
                 throw new FileFormatException(
                         FileKind.ENCRYPTED_KEY,
-                        Problem.WRONG_PASSPHRASE,
+                        FileProblem.WRONG_PASSPHRASE,
                         "",
                         "a passphrase that does not open it",
                         "the one with which it was encrypted");
@@ -404,7 +403,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 String name = AlgorithmName.of(
                         AlgorithmIdentifier.getInstance(in.readObject()).getAlgorithm());
                 return new FileFormatException(
-                        FileKind.ENCRYPTED_KEY, Problem.UNSUPPORTED_KEY, "", "a key of " + name, "an Ed25519 key");
+                        FileKind.ENCRYPTED_KEY, FileProblem.UNSUPPORTED_KEY, "", "a key of " + name, "an Ed25519 key");
             } catch (IOException | RuntimeException e) {
                 return EncryptedKeyFile.damaged("a damaged key behind the right passphrase");
             }

@@ -1,6 +1,5 @@
 package io.raftkms.protocol.files;
 
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -13,34 +12,17 @@ import java.util.Optional;
 public final class FileFormatException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** The kind of problem, for callers that react differently to each. */
-    public enum Problem {
-        /** Longer than {@link FileKind#maxBytes()}. */
-        TOO_LARGE,
-        /** The file as a whole is not JSON, not base64 or not of the expected form. */
-        MALFORMED,
-        MISSING_FIELD,
-        UNKNOWN_FIELD,
-        /** A field's value has the wrong type, range or form. */
-        BAD_VALUE,
-        CONTRADICTION,
-        /** A key of a type, or in a form, that raftkms cannot use. */
-        UNSUPPORTED_KEY,
-        /** A share where a whole key is expected, or the reverse. */
-        OTHER_KIND,
-        WRONG_PASSPHRASE
-    }
-
     private final FileKind kind;
-    private final Problem problem;
+    private final FileProblem problem;
     private final String field;
     private final String takenBy;
 
-    FileFormatException(FileKind kind, Problem problem, String field, String found, String expected) {
+    FileFormatException(FileKind kind, FileProblem problem, String field, String found, String expected) {
         this(kind, problem, field, found, expected, "");
     }
 
-    FileFormatException(FileKind kind, Problem problem, String field, String found, String expected, String takenBy) {
+    FileFormatException(
+            FileKind kind, FileProblem problem, String field, String found, String expected, String takenBy) {
         super(sentence(kind, field, found, expected));
         this.kind = kind;
         this.problem = problem;
@@ -57,7 +39,7 @@ public final class FileFormatException extends Exception {
         return kind;
     }
 
-    public Problem problem() {
+    public FileProblem problem() {
         return problem;
     }
 

@@ -1,7 +1,5 @@
 package io.raftkms.protocol.files;
 
-import io.raftkms.protocol.files.FileFormatException.Problem;
-
 /**
  * The kinds of files that this package reads, each with its size limit and whether messages may quote its content.
  */
@@ -44,10 +42,10 @@ public enum FileKind {
     void check(byte[] content) throws FileFormatException {
         if (content.length > maxBytes) {
             throw new FileFormatException(
-                    this, Problem.TOO_LARGE, "", content.length + " bytes", "at most " + maxBytes + " bytes");
+                    this, FileProblem.TOO_LARGE, "", content.length + " bytes", "at most " + maxBytes + " bytes");
         }
         if (content.length == 0) {
-            throw new FileFormatException(this, Problem.MALFORMED, "", "an empty file", "its content");
+            throw new FileFormatException(this, FileProblem.MALFORMED, "", "an empty file", "its content");
         }
     }
 

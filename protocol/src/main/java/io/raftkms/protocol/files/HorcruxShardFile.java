@@ -3,7 +3,6 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -74,7 +73,7 @@ public final class HorcruxShardFile {
                 return new ConsensusPublicKey(KeyType.ED25519, encoded.substring(prefix.size()));
             }
         }
-        throw file.error(Problem.BAD_VALUE, "pubKey", "other bytes", "an Ed25519 public key as Horcrux writes it");
+        throw file.error(FileProblem.BAD_VALUE, "pubKey", "other bytes", "an Ed25519 public key as Horcrux writes it");
     }
 
     private static byte[] base64(JsonFields file, String field) throws FileFormatException {

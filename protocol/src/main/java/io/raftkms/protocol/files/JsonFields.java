@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.privval.PrintableText;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -60,7 +59,7 @@ final class JsonFields {
         }
         if (!node.isObject()) {
             throw new FileFormatException(
-                    kind, Problem.MALFORMED, "", describe(kind, node), "a JSON object in curly brackets");
+                    kind, FileProblem.MALFORMED, "", describe(kind, node), "a JSON object in curly brackets");
         }
         return new JsonFields(kind, "", node);
     }
@@ -69,7 +68,7 @@ final class JsonFields {
         String where = at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
         return new FileFormatException(
                 kind,
-                Problem.MALFORMED,
+                FileProblem.MALFORMED,
                 "",
                 "text that is not JSON" + where,
                 "one JSON object with every field once, and nothing after it");
@@ -99,7 +98,7 @@ final class JsonFields {
             if (!known.contains(name)) {
                 boolean plain = PLAIN_NAME.matcher(name).matches();
                 String found = plain ? "an unknown field" : "the unknown field " + PrintableText.quote(name);
-                throw error(Problem.UNKNOWN_FIELD, plain ? name : "", found, "only " + known);
+                throw error(FileProblem.UNKNOWN_FIELD, plain ? name : "", found, "only " + known);
             }
         }
         return this;
@@ -149,17 +148,17 @@ final class JsonFields {
     }
 
     FileFormatException bad(String field, String found, String expected) {
-        return error(Problem.BAD_VALUE, field, found, expected);
+        return error(FileProblem.BAD_VALUE, field, found, expected);
     }
 
-    FileFormatException error(Problem problem, String field, String found, String expected) {
+    FileFormatException error(FileProblem problem, String field, String found, String expected) {
         return new FileFormatException(kind, problem, path + field, found, expected);
     }
 
     private JsonNode present(String field, String expected) throws FileFormatException {
         JsonNode value = node.get(field);
         if (value == null) {
-            throw error(Problem.MISSING_FIELD, field, "no such field", expected);
+            throw error(FileProblem.MISSING_FIELD, field, "no such field", expected);
         }
         return value;
     }

@@ -1,7 +1,6 @@
 package io.raftkms.protocol.files;
 
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import io.raftkms.protocol.files.KeyText.Form;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ public final class KeyFiles {
         if (shard || ShareFile.isShareFile(content)) {
             String found =
                     shard ? "a shard of Horcrux, which is one share of a key" : "a share file of a threshold key";
-            throw new FileFormatException(kind, Problem.OTHER_KIND, "", found, "a whole key");
+            throw new FileFormatException(kind, FileProblem.OTHER_KIND, "", found, "a whole key");
         }
     }
 
@@ -33,7 +32,7 @@ public final class KeyFiles {
         if (HorcruxShardFile.isShard(content)) {
             return new FileFormatException(
                     FileKind.KEY_SHARE,
-                    Problem.OTHER_KIND,
+                    FileProblem.OTHER_KIND,
                     "",
                     "a shard of Horcrux",
                     "a share file; softsign import --threshold T creates one from it");
@@ -45,8 +44,8 @@ public final class KeyFiles {
                 || EncryptedKeyFile.isEncryptedKey(content)
                 || hasPrivateKeyField(content);
         return whole
-                ? new FileFormatException(FileKind.KEY_SHARE, Problem.OTHER_KIND, "", "a whole key", expected)
-                : new FileFormatException(FileKind.KEY_SHARE, Problem.MALFORMED, "", text.found(), expected);
+                ? new FileFormatException(FileKind.KEY_SHARE, FileProblem.OTHER_KIND, "", "a whole key", expected)
+                : new FileFormatException(FileKind.KEY_SHARE, FileProblem.MALFORMED, "", text.found(), expected);
     }
 
     /**
@@ -127,9 +126,9 @@ public final class KeyFiles {
                 FileKind.IDENTITY_KEY, problem(text), "", text.found(), EXPECTED + " that is not a validator's key");
     }
 
-    private static Problem problem(KeyText text) {
+    private static FileProblem problem(KeyText text) {
         return text.form() == Form.SEED_AND_PUBLIC_KEY || text.form() == Form.EXPANDED
-                ? Problem.UNSUPPORTED_KEY
-                : Problem.MALFORMED;
+                ? FileProblem.UNSUPPORTED_KEY
+                : FileProblem.MALFORMED;
     }
 }

@@ -1,6 +1,5 @@
 package io.raftkms.protocol.files;
 
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -56,7 +55,7 @@ public final class Passphrase implements Destroyable, AutoCloseable {
     }
 
     private static FileFormatException malformed(String found) {
-        return new FileFormatException(FileKind.PASSPHRASE, Problem.MALFORMED, "", found, "one line of text");
+        return new FileFormatException(FileKind.PASSPHRASE, FileProblem.MALFORMED, "", found, "one line of text");
     }
 
     /**

@@ -3,7 +3,6 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +37,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
      * Reads the file and checks that its parts belong together.
      *
      * @throws FileFormatException if anything is missing, damaged or contradictory; with {@link
-     *     Problem#UNSUPPORTED_KEY} for any other key type
+     *     FileProblem#UNSUPPORTED_KEY} for any other key type
      */
     public static PrivValidatorKeyFile parse(byte[] content) throws FileFormatException {
         JsonFields file = JsonFields.parse(KIND, content);
@@ -79,7 +78,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
             other = Optional.of("a single key, perhaps a public one");
         }
         if (other.isPresent()) {
-            throw file.error(Problem.MALFORMED, "", other.get(), "the validator's priv_validator_key.json");
+            throw file.error(FileProblem.MALFORMED, "", other.get(), "the validator's priv_validator_key.json");
         }
     }
 
@@ -128,7 +127,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         if (!key.bytes().equals(ByteString.copyFrom(value, SecretSeed.BYTES, SecretSeed.BYTES))) {
             seed.destroy();
             throw privateKey.error(
-                    Problem.CONTRADICTION,
+                    FileProblem.CONTRADICTION,
                     "value",
                     "a second half that is not the public key of the first",
                     "base64 of the 32-byte seed followed by its public key");
@@ -152,7 +151,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         String known = Arrays.stream(KeyType.values())
                 .map(one -> typeName(one, PRIVATE))
                 .collect(Collectors.joining(", "));
-        return privateKey.error(Problem.UNSUPPORTED_KEY, "type", found, "one of " + known);
+        return privateKey.error(FileProblem.UNSUPPORTED_KEY, "type", found, "one of " + known);
     }
 
     private static PrivValidatorKeyFile checked(JsonFields file, PrivValidatorKeyFile key) throws FileFormatException {
@@ -169,16 +168,16 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         JsonFields publicKey = file.object("pub_key");
         String type = typeName(key.type(), PUBLIC);
         if (!publicKey.text("type", type).equals(type)) {
-            throw publicKey.error(Problem.CONTRADICTION, "type", "another type than that of priv_key", type);
+            throw publicKey.error(FileProblem.CONTRADICTION, "type", "another type than that of priv_key", type);
         }
         if (!ByteString.copyFrom(base64(publicKey, "value")).equals(key.bytes())) {
             throw publicKey.error(
-                    Problem.CONTRADICTION, "value", "another key", "the public key that belongs to priv_key");
+                    FileProblem.CONTRADICTION, "value", "another key", "the public key that belongs to priv_key");
         }
         String address = file.text("address", "40 hexadecimal digits");
         String computed = ConsensusAddress.of(key).hex();
         if (!address.equalsIgnoreCase(computed)) {
-            throw file.error(Problem.CONTRADICTION, "address", "another address", computed + ", that of priv_key");
+            throw file.error(FileProblem.CONTRADICTION, "address", "another address", computed + ", that of priv_key");
         }
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Sha256;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.ForeignText;
 import io.raftkms.protocol.threshold.KeyShare;
 import java.nio.BufferUnderflowException;
@@ -117,7 +116,7 @@ public record ShareFile(
      *
      * @param lock is present if the file is encrypted
      * @return in the order in which they were given
-     * @throws FileFormatException with {@link Problem#WRONG_PASSPHRASE} if the lock does not open it
+     * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE} if the lock does not open it
      */
     public List<KeyShare> shares(Optional<ShareLock> lock) throws FileFormatException {
         byte[] plain = salt.isPresent() ? lock.orElseThrow().decrypt(secret) : secret.toByteArray();
@@ -157,7 +156,7 @@ public record ShareFile(
     static FileFormatException damaged() {
         return new FileFormatException(
                 FileKind.KEY_SHARE,
-                Problem.MALFORMED,
+                FileProblem.MALFORMED,
                 "",
                 "a file that was changed or cut",
                 "the file as raftkms wrote it");

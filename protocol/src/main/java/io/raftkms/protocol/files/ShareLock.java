@@ -1,7 +1,6 @@
 package io.raftkms.protocol.files;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import org.bouncycastle.crypto.InvalidCipherTextException;
@@ -60,7 +59,7 @@ public final class ShareLock {
         } catch (InvalidCipherTextException e) {
             throw new FileFormatException(
                     FileKind.KEY_SHARE,
-                    Problem.WRONG_PASSPHRASE,
+                    FileProblem.WRONG_PASSPHRASE,
                     "",
                     "a passphrase that does not open it, or a file that was changed",
                     "the passphrase with which it was encrypted");

@@ -1,7 +1,6 @@
 package io.raftkms.protocol.files;
 
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 
 /**
  * The key file of {@code [[providers.softsign]]}, in one of two forms. The plain form does not show the key's type,
@@ -14,7 +13,7 @@ public final class SoftsignKey {
      * Reads the key.
      *
      * @return the secret, which the caller destroys
-     * @throws FileFormatException if the file is damaged; with {@link Problem#UNSUPPORTED_KEY} if it holds a key of
+     * @throws FileFormatException if the file is damaged; with {@link FileProblem#UNSUPPORTED_KEY} if it holds a key of
      *     another type or form
      */
     public static SecretSeed parse(SoftsignFormat format, byte[] content) throws FileFormatException {
@@ -47,7 +46,7 @@ public final class SoftsignKey {
             String otherwise =
                     text.form() == KeyText.Form.SEED ? "; key_format = \"base64\" reads the file as it is" : "";
             throw new FileFormatException(
-                    FileKind.PRIV_VALIDATOR_KEY, Problem.MALFORMED, "", text.found(), "a JSON object" + otherwise);
+                    FileKind.PRIV_VALIDATOR_KEY, FileProblem.MALFORMED, "", text.found(), "a JSON object" + otherwise);
         }
         return content;
     }

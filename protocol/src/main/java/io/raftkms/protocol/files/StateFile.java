@@ -3,7 +3,6 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile.Signed;
 import io.raftkms.protocol.privval.PrintableText;
@@ -40,7 +39,7 @@ public sealed interface StateFile {
         JsonFields file = JsonFields.parse(FileKind.STATE, content);
         if (file.has("priv_key")) {
             throw file.error(
-                    Problem.UNKNOWN_FIELD,
+                    FileProblem.UNKNOWN_FIELD,
                     "priv_key",
                     "a private key",
                     "a state file; this is a priv_validator_key.json");
@@ -50,7 +49,7 @@ public sealed interface StateFile {
         boolean horcrux = HorcruxStateFile.has(file);
         if (tmkms && (filePv || horcrux)) {
             throw file.error(
-                    Problem.CONTRADICTION,
+                    FileProblem.CONTRADICTION,
                     "block_id",
                     filePv ? "it beside \"signature\" or \"signbytes\"" : "it beside fields of Horcrux",
                     "either tmkms' field or another program's, not both");
@@ -112,7 +111,8 @@ public sealed interface StateFile {
         static Optional<Signed> signed(JsonFields file, long height) throws FileFormatException {
             Optional<Signed> last = signed(file);
             if (height == 0 && last.isPresent()) {
-                throw file.error(Problem.CONTRADICTION, "height", "0 beside a signature", "the height that was signed");
+                throw file.error(
+                        FileProblem.CONTRADICTION, "height", "0 beside a signature", "the height that was signed");
             }
             return last;
         }
@@ -121,7 +121,10 @@ public sealed interface StateFile {
             if (file.has("signature") != file.has("signbytes")) {
                 String missing = file.has("signature") ? "signbytes" : "signature";
                 throw file.error(
-                        Problem.MISSING_FIELD, missing, "no such field", "\"signature\" and \"signbytes\", or neither");
+                        FileProblem.MISSING_FIELD,
+                        missing,
+                        "no such field",
+                        "\"signature\" and \"signbytes\", or neither");
             }
             if (!file.has("signature")) {
                 return Optional.empty();
@@ -237,7 +240,7 @@ public sealed interface StateFile {
             JsonFields file = json.as(KIND).allowOnly(FIELDS);
             if (file.has(NONCE) && file.has(NONCE_UP_TO_3_0)) {
                 throw file.error(
-                        Problem.CONTRADICTION,
+                        FileProblem.CONTRADICTION,
                         NONCE_UP_TO_3_0,
                         "it beside \"" + NONCE + "\"",
                         "one of the two, they are names of one field");
@@ -306,7 +309,7 @@ public sealed interface StateFile {
             id.allowOnly(List.of("hash", "parts", "part_set_header"));
             if (id.has("parts") && id.has("part_set_header")) {
                 throw id.error(
-                        Problem.CONTRADICTION,
+                        FileProblem.CONTRADICTION,
                         "part_set_header",
                         "it beside \"parts\"",
                         "one of the two, they mean the same");

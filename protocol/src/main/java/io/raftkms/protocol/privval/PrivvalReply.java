@@ -3,7 +3,6 @@ package io.raftkms.protocol.privval;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.privval.PrivvalReply.Answered;
 import java.time.Instant;
 import java.util.Optional;
 

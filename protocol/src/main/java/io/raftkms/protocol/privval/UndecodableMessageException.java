@@ -1,7 +1,5 @@
 package io.raftkms.protocol.privval;
 
-import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
-
 /**
  * A body is not a message that the other end may send. The rest of the stream can still be read, but no reply can
  * be matched to this message.

@@ -1,7 +1,5 @@
 package io.raftkms.protocol.secretconnection;
 
-import io.raftkms.protocol.secretconnection.SecretConnectionException.Reason;
-
 /**
  * The connection must end because the peer, or somebody in between, sent invalid data. The connection cannot
  * recover: close the socket. Messages contain no secret and no plaintext.

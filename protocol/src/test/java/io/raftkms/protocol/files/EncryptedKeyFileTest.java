@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.EncryptedKeyFile.ScryptAes;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,10 +87,10 @@ class EncryptedKeyFileTest {
         byte[] changed = file.ciphertext().toByteArray();
         changed[ScryptAes.BLOCK] ^= 1;
 
-        assertThat(refused(file, PASSPHRASE + " ")).isEqualTo(Problem.WRONG_PASSPHRASE);
-        assertThat(refused(with(file, changed), PASSPHRASE)).isEqualTo(Problem.MALFORMED);
+        assertThat(refused(file, PASSPHRASE + " ")).isEqualTo(FileProblem.WRONG_PASSPHRASE);
+        assertThat(refused(with(file, changed), PASSPHRASE)).isEqualTo(FileProblem.MALFORMED);
         assertThat(refused(with(file, Arrays.copyOf(changed, SecretSeed.BYTES)), PASSPHRASE))
-                .isEqualTo(Problem.MALFORMED);
+                .isEqualTo(FileProblem.MALFORMED);
     }
 
     @Test
@@ -121,7 +120,7 @@ class EncryptedKeyFileTest {
         FileFormatException e =
                 catchThrowableOfType(FileFormatException.class, () -> file.open(passphrase(PASSPHRASE)));
 
-        assertThat(e.problem()).isEqualTo(Problem.UNSUPPORTED_KEY);
+        assertThat(e.problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(e).hasMessageContaining("a key of ECDSA");
     }
 
@@ -135,7 +134,7 @@ class EncryptedKeyFileTest {
 
         FileFormatException e = catchThrowableOfType(FileFormatException.class, () -> EncryptedKeyFile.parse(content));
 
-        assertThat(e.problem()).isEqualTo(Problem.TOO_LARGE);
+        assertThat(e.problem()).isEqualTo(FileProblem.TOO_LARGE);
         assertThat(e).hasMessageContaining("scrypt with N=" + cost);
     }
 
@@ -160,7 +159,7 @@ class EncryptedKeyFileTest {
         return new EncryptedKeyFile(file.encryption(), ByteString.copyFrom(ciphertext), file.publicKey());
     }
 
-    private static Problem refused(EncryptedKeyFile file, String passphrase) {
+    private static FileProblem refused(EncryptedKeyFile file, String passphrase) {
         return catchThrowableOfType(FileFormatException.class, () -> file.open(passphrase(passphrase)))
                 .problem();
     }

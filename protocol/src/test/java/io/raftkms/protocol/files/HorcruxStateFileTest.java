@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.StateFile.HorcruxStateFile;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -100,34 +99,37 @@ class HorcruxStateFileTest {
     void namesMistakesOfManualEditing() {
         assertRefused(
                 "{\"height\":7,\"round\":\"0\",\"step\":2,\"nonce_public\":null}",
-                Problem.BAD_VALUE,
+                FileProblem.BAD_VALUE,
                 "height",
                 "quotes");
         assertRefused(
                 "{\"height\":\"7\",\"round\":0,\"step\":2,\"nonce_public\":null}",
-                Problem.BAD_VALUE,
+                FileProblem.BAD_VALUE,
                 "round",
                 "quotes");
         assertRefused(
-                "{\"height\":\"7\",\"round\":\"0\",\"step\":4,\"nonce_public\":null}", Problem.BAD_VALUE, "step", "3");
+                "{\"height\":\"7\",\"round\":\"0\",\"step\":4,\"nonce_public\":null}",
+                FileProblem.BAD_VALUE,
+                "step",
+                "3");
         assertRefused(
                 "{\"height\":\"7\",\"round\":\"0\",\"step\":2,\"nonce_public\":null,\"block_id\":null}",
-                Problem.CONTRADICTION,
+                FileProblem.CONTRADICTION,
                 "block_id",
                 "Horcrux");
         assertRefused(
                 "{\"height\":\"7\",\"round\":\"0\",\"step\":2,\"nonce_public\":null,\"ephemeral_public\":null}",
-                Problem.CONTRADICTION,
+                FileProblem.CONTRADICTION,
                 "ephemeral_public",
                 "nonce_public");
         assertRefused(
                 "{\"height\":\"7\",\"round\":\"0\",\"step\":2,\"nonce_public\":null,\"hight\":\"8\"}",
-                Problem.UNKNOWN_FIELD,
+                FileProblem.UNKNOWN_FIELD,
                 "hight",
                 "unknown field");
     }
 
-    private static void assertRefused(String content, Problem problem, String field, String words) {
+    private static void assertRefused(String content, FileProblem problem, String field, String words) {
         assertThatExceptionOfType(FileFormatException.class)
                 .isThrownBy(() -> StateFile.parse(text(content)))
                 .withMessageContaining(words)

@@ -6,7 +6,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.nio.charset.Charset;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -88,7 +87,7 @@ class ImportedKeyTest {
     void refusesASeedWithAnotherPublicKey() {
         String other = HEX.substring(0, 127) + (HEX.endsWith("0") ? "1" : "0");
 
-        assertThat(refusal(other.getBytes(UTF_8)).problem()).isEqualTo(Problem.UNSUPPORTED_KEY);
+        assertThat(refusal(other.getBytes(UTF_8)).problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(catchThrowableOfType(
                         FileFormatException.class, () -> ImportedKey.parse(other.getBytes(UTF_8), true)))
                 .hasMessageContaining("hexadecimal digits of 64 bytes");

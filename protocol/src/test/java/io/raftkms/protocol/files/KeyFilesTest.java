@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.Base64;
@@ -32,7 +31,7 @@ class KeyFilesTest {
         FileFormatException e =
                 refused(with("/priv_key", "value", Base64.getEncoder().encodeToString(value)));
 
-        assertThat(e.problem()).isEqualTo(Problem.CONTRADICTION);
+        assertThat(e.problem()).isEqualTo(FileProblem.CONTRADICTION);
         assertThat(e.field()).isEqualTo("priv_key.value");
     }
 
@@ -48,7 +47,8 @@ class KeyFilesTest {
                 "/priv_key|type|cometbft/PrivKeySecp256k1eth|UNSUPPORTED_KEY|cometbft/PrivKeySecp256k1eth",
                 "/priv_key|type|tendermint/PrivKeySecp256k1eth|UNSUPPORTED_KEY|tendermint/PrivKeySecp256k1eth",
             })
-    void namesWhatIsWrong(String object, String field, String value, Problem problem, String text) throws Exception {
+    void namesWhatIsWrong(String object, String field, String value, FileProblem problem, String text)
+            throws Exception {
         FileFormatException e = refused(with(object == null ? "" : object, field, value));
 
         assertThat(e.problem()).isEqualTo(problem);
@@ -64,7 +64,7 @@ class KeyFilesTest {
 
         FileFormatException e = refused(file.toString());
 
-        assertThat(e.problem()).isEqualTo(Problem.MISSING_FIELD);
+        assertThat(e.problem()).isEqualTo(FileProblem.MISSING_FIELD);
         assertThat(e.field()).isEqualTo(field);
     }
 
@@ -125,7 +125,7 @@ class KeyFilesTest {
     void seedFileOf64BytesInGoFormIsRefusedByName() {
         FileFormatException e = refusedSeed(SECRET);
 
-        assertThat(e.problem()).isEqualTo(Problem.UNSUPPORTED_KEY);
+        assertThat(e.problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(e).hasMessageContaining("Go's form").hasMessageContaining("softsign import");
         assertThat(e.getMessage()).doesNotContain(SECRET.substring(0, 12));
     }
@@ -134,7 +134,7 @@ class KeyFilesTest {
     void seedFileOf64OtherBytesIsRefusedAsExpandedSecret() {
         FileFormatException e = refusedSeed(Base64.getEncoder().encodeToString(new byte[64]));
 
-        assertThat(e.problem()).isEqualTo(Problem.UNSUPPORTED_KEY);
+        assertThat(e.problem()).isEqualTo(FileProblem.UNSUPPORTED_KEY);
         assertThat(e).hasMessageContaining("expanded secret");
     }
 
@@ -149,7 +149,7 @@ class KeyFilesTest {
                 "   ",
             })
     void seedFileOfAnyOtherFormIsRefused(String text) {
-        assertThat(refusedSeed(text).problem()).isEqualTo(Problem.MALFORMED);
+        assertThat(refusedSeed(text).problem()).isEqualTo(FileProblem.MALFORMED);
     }
 
     @Test
@@ -199,7 +199,7 @@ class KeyFilesTest {
     void privateKeyOfAnotherLengthThanItsTypeIsRefused(String type) {
         FileFormatException e = refused(with("/priv_key", "type", type));
 
-        assertThat(e.problem()).isEqualTo(Problem.BAD_VALUE);
+        assertThat(e.problem()).isEqualTo(FileProblem.BAD_VALUE);
         assertThat(e).hasMessageContaining("base64 of 64 bytes").hasMessageContaining("-byte private key");
     }
 
@@ -211,7 +211,7 @@ class KeyFilesTest {
 
         FileFormatException e = refused(file.toString());
 
-        assertThat(e.problem()).isEqualTo(Problem.BAD_VALUE);
+        assertThat(e.problem()).isEqualTo(FileProblem.BAD_VALUE);
         assertThat(e).hasMessageContaining("bytes that are no such key");
         assertThat(e.getMessage()).doesNotContain(value.substring(4, 16));
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -66,7 +65,7 @@ class PrivValidatorStateFileTest {
                 "height|CONTRADICTION|0 beside a signature|'{\"height\":\"0\",\"round\":0,\"step\":1,\"signature\":\"AAAA\",\"signbytes\":\"AB\"}'",
                 "priv_key|UNKNOWN_FIELD|a private key|'{\"address\":\"\",\"priv_key\":{}}'",
             })
-    void namesMistakesOfManualEditing(String field, Problem problem, String found, String text) {
+    void namesMistakesOfManualEditing(String field, FileProblem problem, String found, String text) {
         assertThatExceptionOfType(FileFormatException.class)
                 .isThrownBy(() -> StateFile.parse(utf8(text)))
                 .withMessageContaining("\"" + field + "\"")
@@ -93,7 +92,7 @@ class PrivValidatorStateFileTest {
     void refusesWhatIsNotOneJsonObject(String text) {
         assertThatExceptionOfType(FileFormatException.class)
                 .isThrownBy(() -> StateFile.parse(utf8(text)))
-                .satisfies(e -> assertThat(e.problem()).isEqualTo(Problem.MALFORMED));
+                .satisfies(e -> assertThat(e.problem()).isEqualTo(FileProblem.MALFORMED));
     }
 
     @Test

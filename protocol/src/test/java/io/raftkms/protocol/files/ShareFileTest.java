@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import java.io.IOException;
@@ -45,7 +44,8 @@ class ShareFileTest {
                 .satisfies(read -> assertThat(read.value()).isEqualTo(share.value()));
         assertThatThrownBy(() -> file.shares(Optional.of(new ShareLock(typed("wrong"), salt))))
                 .isInstanceOfSatisfying(
-                        FileFormatException.class, e -> assertThat(e.problem()).isEqualTo(Problem.WRONG_PASSPHRASE));
+                        FileFormatException.class,
+                        e -> assertThat(e.problem()).isEqualTo(FileProblem.WRONG_PASSPHRASE));
     }
 
     @ParameterizedTest

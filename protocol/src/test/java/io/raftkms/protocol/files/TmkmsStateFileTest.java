@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.FileFormatException.Problem;
 import io.raftkms.protocol.files.StateFile.TmkmsStateFile;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -126,7 +125,7 @@ class TmkmsStateFileTest {
                 "signed|UNKNOWN_FIELD|'{\"height\":\"7\",\"round\":\"1\",\"step\":1,\"block_id\":null,\"signed\":true}'",
                 "block_id|CONTRADICTION|'{\"height\":\"7\",\"round\":\"1\",\"step\":1,\"block_id\":null,\"signbytes\":\"AB\"}'",
             })
-    void namesTheFieldThatIsWrong(String field, Problem problem, String text) {
+    void namesTheFieldThatIsWrong(String field, FileProblem problem, String text) {
         assertThatExceptionOfType(FileFormatException.class)
                 .isThrownBy(() -> StateFile.parse(ascii(text)))
                 .withMessageContaining("\"" + field + "\"")

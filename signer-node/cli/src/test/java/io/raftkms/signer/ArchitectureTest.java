@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -78,7 +79,7 @@ class ArchitectureTest {
     void architecturePageNamesOnlyTypesThatExist() throws IOException {
         Set<String> types = new TreeSet<>();
         ProductClasses.ALL.forEach(type -> types.add(type.getSimpleName()));
-        Project.MODULES.stream()
+        Stream.concat(Project.MODULES.stream(), Stream.of("chaos-tests"))
                 .flatMap(module -> Project.javaFiles(module + "/src/test/java").stream())
                 .forEach(test -> types.add(test.getFileName().toString().replace(".java", "")));
         String page = Files.readString(Project.root().resolve("docs/architecture.md"));

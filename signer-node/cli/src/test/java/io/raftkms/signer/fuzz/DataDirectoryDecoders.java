@@ -10,7 +10,7 @@ final class DataDirectoryDecoders {
     private DataDirectoryDecoders() {}
 
     static List<Decoder> all() {
-        String store = "consensus.memory.";
+        String store = "consensus.storage.";
         return List.of(
                 Decoder.of(
                         "identityFile",
@@ -59,6 +59,6 @@ final class DataDirectoryDecoders {
                                 "anchor",
                                 bytes,
                                 file -> Refusal.orResult(IllegalArgumentException.class, () -> AuditAnchor.read(file))),
-                        "signer.service.audit.AuditLine"));
+                        "signer.service.audit.AuditAnchor"));
     }
 }

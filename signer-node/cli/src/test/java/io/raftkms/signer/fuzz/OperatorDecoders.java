@@ -56,7 +56,7 @@ final class OperatorDecoders {
                         "adminBody",
                         "the admin socket, in either direction",
                         OperatorDecoders::adminBody,
-                        "signer.member.admin.AdminApi"),
+                        "signer.service.api.AdminJson"),
                 Decoder.of(
                         "bundle",
                         "signed bundles",
@@ -67,12 +67,12 @@ final class OperatorDecoders {
                         "bundleStatement",
                         "bundles, behind their signature",
                         BundleDoor::statement,
-                        "signer.service.export.SignedBundle"),
+                        "signer.service.export.Bundle"),
                 Decoder.of(
                         "recoveryFile",
                         "recovery.json",
                         bytes -> Refusal.orResult(IllegalArgumentException.class, () -> RecoveryFile.decode(bytes)),
-                        "signer.cli.recovery.RecoveryRecord"));
+                        "signer.cli.recovery.RecoveryFile"));
     }
 
     private static void configuration(Path file) {

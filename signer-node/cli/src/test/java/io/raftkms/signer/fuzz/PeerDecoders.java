@@ -24,9 +24,9 @@ final class PeerDecoders {
         String peer = "another member";
         return List.of(
                 Decoder.of(
-                        "forwardRequest", peer + ", Sign", ForwardDoor::request, "signer.signing.leader.LeaderRequest"),
+                        "forwardRequest", peer + ", Sign", ForwardDoor::request, "signer.signing.leader.ForwardCodec"),
                 Decoder.of(
-                        "forwardReply", "the leader, Sign", ForwardDoor::reply, "signer.signing.leader.LeaderRequest"),
+                        "forwardReply", "the leader, Sign", ForwardDoor::reply, "signer.signing.leader.ForwardCodec"),
                 Decoder.of("helloRequest", peer + ", Hello", HelloDoor::request, "consensus.hello.HelloMessages"),
                 Decoder.of("helloReply", peer + ", Hello", HelloDoor::reply, "consensus.hello.HelloMessages"),
                 Decoder.of(
@@ -34,7 +34,7 @@ final class PeerDecoders {
                         peer + ", Status",
                         bytes -> Refusal.orResult(
                                 IllegalArgumentException.class, () -> AdminJson.read(bytes, MemberFacts.class)),
-                        "signer.member.admin.AdminApi"),
+                        "signer.service.api.AdminJson"),
                 Decoder.of(
                         "shareCall",
                         "calls of other members about a threshold key",
@@ -45,12 +45,12 @@ final class PeerDecoders {
                         "relayReport",
                         "a relay, RelayStatus",
                         PeerDecoders::relayReport,
-                        "signer.service.report.RelayReports"),
+                        "signer.service.report.FromRelay"),
                 Decoder.of(
                         "relayAnswer",
                         "a member, RelayStatus",
                         bytes -> Refusal.orResult(IllegalArgumentException.class, () -> ToRelay.read(bytes)),
-                        "signer.service.report.RelayReports"),
+                        "signer.service.report.ToRelay"),
                 Decoder.of(
                         "revivedException",
                         peer + ", exceptions of Ratis",

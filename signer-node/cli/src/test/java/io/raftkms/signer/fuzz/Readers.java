@@ -28,6 +28,7 @@ final class Readers {
             entry("consensus.storage.StartChecks", "its files are read by decoders"),
             entry("signer.service.admin.MemberRoutes", "/proc, from the kernel"),
             entry("signer.service.relay.RelayProcess", "the name of its host, from the kernel"),
+            entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry("signer.cli.connection.TmkmsStateFiles", "hands the bytes to StateFile"),
@@ -51,7 +52,7 @@ final class Readers {
             entry("signer.devices.ledger.LedgerDevice", "/sys, from the kernel"),
             entry("signer.cli.recovery.OldMember", "hands the bytes to RecoveryFile"),
             entry("signer.service.origin.HomeOrigin", "the home's own notes, handed to Jackson"),
-            entry("signer.service.OwnProgram", "a unit file of systemd, searched for the home's path"),
+            entry("signer.service.StartLine", "a unit file of systemd, searched for the home's path"),
             entry("signer.service.member.ClockWatch", "a certificate of the configuration, handed to Java"));
 
     private static final Set<String> OF_FILES =

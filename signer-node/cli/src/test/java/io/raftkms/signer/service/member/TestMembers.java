@@ -12,6 +12,8 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.cli.home.ClusterHomes;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
@@ -30,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -61,6 +64,16 @@ final class TestMembers implements AutoCloseable {
 
     /** As the other constructor, with a consensus key of the given type. */
     TestMembers(Path directory, int count, List<String> validators, KeyType type) throws Exception {
+        this(directory, count, validators, type, OptionalInt.empty());
+    }
+
+    /** Three members, of which each has only a share of the key; two sign together. */
+    static TestMembers withShares(Path directory, List<String> validators) throws Exception {
+        return new TestMembers(directory, 3, validators, KeyType.ED25519, OptionalInt.of(2));
+    }
+
+    private TestMembers(Path directory, int count, List<String> validators, KeyType type, OptionalInt threshold)
+            throws Exception {
         this.secret = SecretSeed.random(type, random);
         this.directory = directory.resolve("cluster");
         this.names = List.of("a", "b", "c").subList(0, count);
@@ -72,7 +85,16 @@ final class TestMembers implements AutoCloseable {
         }
         ClusterPlan plan = new ClusterPlan(
                 "test-cluster", CHAIN, plans, validators, false, Duration.ofDays(2), Duration.ofDays(1));
-        new ClusterHomes(Clock.systemUTC(), random).write(plan, Optional.of(secret), Optional.empty(), this.directory);
+        ClusterHomes homes = new ClusterHomes(Clock.systemUTC(), random);
+        if (threshold.isEmpty()) {
+            homes.write(plan, Optional.of(secret), Optional.empty(), this.directory);
+            return;
+        }
+        List<ShareFile> shares = Shares.split(secret.copy(), threshold.getAsInt(), count, random).stream()
+                .map(share ->
+                        ShareFile.of(share.publicKey(), threshold.getAsInt(), List.of(share), Optional.empty(), random))
+                .toList();
+        homes.writeWithShares(plan, shares, Optional.empty(), this.directory);
     }
 
     KeyId key() {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.raftkms.signer.service.metrics.AnswerHistory;
 import java.util.List;
 
@@ -29,6 +30,7 @@ public record LiveReport(long periodMs, long lateMs, List<Member> members, List<
         }
 
         /** False for the answer of an older program, which is a report of another kind. */
+        @JsonIgnore
         public boolean isComplete() {
             return name != null && chains != null && requests != null && slowestMs != null;
         }

@@ -124,7 +124,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     private final List<Loaded> open = new ArrayList<>();
     private final PhaseTimes times;
     private volatile Loaded current;
-    private Cosigning cosigning = Cosigning.NONE;
+    private volatile Cosigning cosigning = Cosigning.NONE;
 
     /** @param times receives how long the keys take */
     MemberKeys(Loaded first, PhaseTimes times) {
@@ -133,16 +133,25 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     }
 
     /** Shares are read before the member has joined its cluster. From now on they sign, also those of a later reload. */
-    synchronized void cosignWith(Cosigning otherMembers) {
+    void cosignWith(Cosigning otherMembers) {
         cosigning = otherMembers;
         current.ring().keys().forEach(key -> key.cosignWith(otherMembers));
     }
 
+    /**
+     * Opens the keys of a changed configuration. They can sign at once, so that they can be tested before {@link #replace}.
+     *
+     * @throws KeyFaultException as {@link Loaded#of}
+     */
+    Loaded loadNext(Configuration next, boolean keyless, SecretFile secrets, KeyStores stores)
+            throws KeyFaultException {
+        Loaded loaded = Loaded.of(next, keyless, secrets, stores);
+        loaded.ring().keys().forEach(key -> key.cosignWith(cosigning));
+        return loaded;
+    }
+
     private synchronized void use(Loaded next) {
-        for (VerifiedKey key : next.ring().keys()) {
-            key.measuredBy(times);
-            key.cosignWith(cosigning);
-        }
+        next.ring().keys().forEach(key -> key.measuredBy(times));
         open.add(next);
         current = next;
     }

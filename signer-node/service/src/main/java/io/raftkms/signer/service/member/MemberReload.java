@@ -133,7 +133,7 @@ final class MemberReload {
 
     private Optional<MemberKeys.Loaded> loaded(Configuration next, List<Failure> faults, List<String> changed) {
         try {
-            MemberKeys.Loaded loaded = MemberKeys.Loaded.of(next, started.isKeyless(), secrets, stores);
+            MemberKeys.Loaded loaded = keys.loadNext(next, started.isKeyless(), secrets, stores);
             refuseNewlyFailing(loaded.selfTest(), faults, changed);
             refuseNewlyReused(loaded.reused(), faults);
             return Optional.of(loaded);

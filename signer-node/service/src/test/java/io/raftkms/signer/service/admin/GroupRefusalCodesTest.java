@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.cluster.GroupChange;
 import io.raftkms.consensus.cluster.GroupChangeException;
-import io.raftkms.consensus.cluster.GroupChangeException.Reason;
+import io.raftkms.consensus.cluster.GroupChangeFailure;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.FakeMember;
@@ -45,7 +45,7 @@ class GroupRefusalCodesTest {
         "CONFLICT, GROUP_CONFLICT, RK-3401",
         "NO_ANSWER, GROUP_NO_ANSWER, RK-3402",
     })
-    void refusalsHaveTheirCodes(Reason reason, MessageCode code, String text) {
+    void refusalsHaveTheirCodes(GroupChangeFailure reason, MessageCode code, String text) {
         CompletableFuture<GroupReport> done = commands.add(JOINER);
         member.changes.get(0).changed().completeExceptionally(new GroupChangeException(reason, "the reason", null));
 

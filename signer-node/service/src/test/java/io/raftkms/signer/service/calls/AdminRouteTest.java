@@ -32,9 +32,9 @@ class AdminRouteTest {
                 POST /v1/pause PauseRequest PauseReport SOCKET ANY_MEMBER
                 POST /v1/resume ResumeRequest PauseReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/transfer TransferRequest TransferReport SOCKET ANY_MEMBER
-                POST /v1/step-down Request StepDownReport SOCKET ANY_MEMBER
-                POST /v1/drain Request DrainReport SOCKET NOBODY
-                POST /v1/undrain Request DrainReport SOCKET NOBODY
+                POST /v1/step-down AdminRequest StepDownReport SOCKET ANY_MEMBER
+                POST /v1/drain AdminRequest DrainReport SOCKET NOBODY
+                POST /v1/undrain AdminRequest DrainReport SOCKET NOBODY
                 POST /v1/group/add AddMemberRequest GroupReport SOCKET MEMBERS_WITH_KEYS
                 POST /v1/group/remove RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
                 POST /v1/group/finalize-upgrade UpgradeRequest UpgradeReport SOCKET ANY_MEMBER
@@ -43,7 +43,7 @@ class AdminRouteTest {
                 POST /v1/shares/accept-lowering LoweringRequest SharesReport SOCKET NOBODY
                 POST /v1/relays/revoke RevokeRequest RevokeReport SOCKET NOBODY
                 POST /v1/drill/site SiteRequest Drill SOCKET NOBODY
-                POST /v1/reload Request ReloadReport SOCKET NOBODY
+                POST /v1/reload AdminRequest ReloadReport SOCKET NOBODY
                 """);
     }
 
