@@ -148,7 +148,7 @@ final class ReleaseVariants {
 
     private static Edit unknownKind() {
         return new Edit(
-                "protocol/src/main/java/io/raftkms/protocol/privval/RequestLimits.java",
+                "protocol/src/main/java/io/raftkms/protocol/privval/CelestiaPayload.java",
                 "return Optional.of(\"raw bytes with the unique id \" + PrintableText.quote(uniqueId) + \" are not signed\");",
                 "return Optional.empty();");
     }

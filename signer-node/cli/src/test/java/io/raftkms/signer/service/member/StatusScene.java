@@ -306,7 +306,9 @@ final class StatusScene implements AutoCloseable {
             assertThat(status).contains("\n  to do: " + chain.next() + "\n");
         }
         assertThat(status("--chain-id " + chainId).exitCode()).isEqualTo(chain.signs() ? 0 : 25);
-        assertThat(status("--health").exitCode()).as(status).isEqualTo(state == ChainState.NO_LEADER ? 25 : 0);
+        // A member that has just lost a key is unfit until it has compared its keys with those of the others.
+        soon().untilAsserted(() ->
+                assertThat(status("--health").exitCode()).as(status).isEqualTo(state == ChainState.NO_LEADER ? 25 : 0));
         return chain;
     }
 
