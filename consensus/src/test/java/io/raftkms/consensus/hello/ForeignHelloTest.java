@@ -84,14 +84,14 @@ class ForeignHelloTest {
 
         @Override
         public void refused(MessageCode fault, String text) {
-            ends.add(fault.name() + " " + text);
+            ends.add(fault + " " + text);
         }
     }
 
     private PeersStore peers(MemberId member) throws Exception {
         DataDirectory directory = new DataDirectory(Files.createDirectories(home.resolve(member.name())));
         return PeersStore.open(directory, run(member), (fault, detail, cause) -> {
-            throw new AssertionError(fault.name() + ": " + detail, cause);
+            throw new AssertionError(fault + ": " + detail, cause);
         });
     }
 
