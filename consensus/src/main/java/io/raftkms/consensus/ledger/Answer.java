@@ -67,6 +67,14 @@ public sealed interface Answer {
      */
     record Sealed(HeightRoundStep at, boolean already) implements Answer {}
 
+    /**
+     * Answers {@link Command.Define}.
+     *
+     * @param taken whether the ledger has these bytes now; false if the command replaces another definition than the
+     *     present one
+     */
+    record Defined(boolean taken) implements Answer {}
+
     /** Answers {@link Command.Confirm}. */
     record Confirmed(HeightRoundStep mark) implements Answer {}
 

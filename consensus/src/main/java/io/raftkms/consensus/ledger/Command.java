@@ -195,6 +195,30 @@ public sealed interface Command {
         }
     }
 
+    /**
+     * Writes a {@link Definition}, unless another one was written since its author read the ledger.
+     *
+     * @param replaces {@link Definition#index} of the present definition of this name; 0 if there is none
+     */
+    record Define(String name, long replaces, ByteString signed) implements Command {
+        public Define {
+            Definition.requireValid(name, signed);
+            if (replaces < 0) {
+                throw new IllegalArgumentException("a log index is not negative");
+            }
+        }
+
+        @Override
+        public int firstVersion() {
+            return KnownVersions.firstWithDefinitions();
+        }
+
+        @Override
+        public String toString() {
+            return "Define[name=" + name + ", replaces=" + replaces + "]";
+        }
+    }
+
     /** Stops a key from signing here, because another signer takes it over. */
     record Seal(KeyId key) implements OnKey {
         public Seal {

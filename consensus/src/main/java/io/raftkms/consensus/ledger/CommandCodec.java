@@ -10,10 +10,11 @@ import java.util.Arrays;
  * members that can decode an entry decode it to the same value.
  */
 public final class CommandCodec {
-    /**
-     * The longest entry in bytes, well above what the longest chain id, the longest sign bytes and a key need together.
-     */
-    public static final int MAX_ENTRY_BYTES = 4096;
+    /** The longest entry in bytes: one with a {@link Definition}. */
+    public static final int MAX_ENTRY_BYTES = Definition.MAX_BYTES + 256;
+
+    /** The same for all other entries; well above what the longest chain id, sign bytes and key need together. */
+    private static final int MAX_BYTES_WITHOUT_DEFINITION = 4096;
 
     /** The same for version 1, which has only short keys. */
     private static final int MAX_BYTES_OF_VERSION_1 = 2048;
@@ -44,6 +45,9 @@ public final class CommandCodec {
         if (!KnownVersions.includes(wire.getVersion())) {
             throw new UnknownEntryException("entry of version " + Integer.toUnsignedString(wire.getVersion())
                     + "; this version of raftkms knows 1 to " + KnownVersions.newest());
+        }
+        if (!wire.hasDefine()) {
+            requireAtMost(MAX_BYTES_WITHOUT_DEFINITION, bytes);
         }
         if (wire.getVersion() == 1) {
             requireAtMost(MAX_BYTES_OF_VERSION_1, bytes);

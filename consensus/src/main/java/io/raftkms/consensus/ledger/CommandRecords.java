@@ -1,6 +1,7 @@
 package io.raftkms.consensus.ledger;
 
 import io.raftkms.consensus.ledger.wire.ConfirmRecord;
+import io.raftkms.consensus.ledger.wire.DefineRecord;
 import io.raftkms.consensus.ledger.wire.DistrustRecord;
 import io.raftkms.consensus.ledger.wire.EnrolRecord;
 import io.raftkms.consensus.ledger.wire.EntryRecord;
@@ -50,6 +51,11 @@ final class CommandRecords {
             wire.setResume(ResumeKeysRecord.newBuilder().setKeys(toRecord(resume.keys())));
         } else if (command instanceof Command.FinalizeUpgrade upgrade) {
             wire.setFinalizeUpgrade(FinalizeUpgradeRecord.newBuilder().setVersion(upgrade.version()));
+        } else if (command instanceof Command.Define define) {
+            wire.setDefine(DefineRecord.newBuilder()
+                    .setName(define.name())
+                    .setReplaces(define.replaces())
+                    .setSigned(define.signed()));
         } else if (command instanceof Command.Noop) {
             wire.setNoop(NoopRecord.getDefaultInstance());
         } else {
@@ -130,6 +136,11 @@ final class CommandRecords {
                         wire.getConfirm().getHeight());
             case DISTRUST ->
                 new Command.Distrust(WireValues.keyId(wire.getDistrust().getKey()));
+            case DEFINE ->
+                new Command.Define(
+                        wire.getDefine().getName(),
+                        wire.getDefine().getReplaces(),
+                        wire.getDefine().getSigned());
             case PAUSE ->
                 new Command.Pause(
                         selection(wire.getPause().getKeys()),

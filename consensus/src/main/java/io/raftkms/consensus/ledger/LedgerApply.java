@@ -43,6 +43,10 @@ import java.util.function.UnaryOperator;
  * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
  * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
  *     learned about the chain before the pause no longer counts
+ * <tr><td>define<td>the ledger has an earlier version, or is full<td>refused<td>none
+ * <tr><td>define<td>it has these bytes under this name<td>taken<td>none
+ * <tr><td>define<td>it has the definition that the command replaces<td>taken<td>the definition
+ * <tr><td>define<td>anything else<td>not taken<td>none
  * <tr><td>finalize upgrade<td>entries already have that version<td>upgraded already<td>none
  * <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; doubt in the marks of keys
  *     that have signed nothing here
@@ -89,6 +93,9 @@ final class LedgerApply {
         }
         if (command instanceof Command.FinalizeUpgrade upgrade) {
             return upgrade(state, upgrade.version(), index);
+        }
+        if (command instanceof Command.Define define) {
+            return define(state, define, index);
         }
         if (command instanceof Command.Noop) {
             return noMove(state, new Answer.Done());
@@ -193,6 +200,31 @@ final class LedgerApply {
             return next.doubted(MarkTrust.NONE, since);
         }
         return key.pause().isPresent() && since > 0 ? next.withoutEvidence(since) : next;
+    }
+
+    private static Transition define(LedgerState state, Command.Define command, long index) {
+        Optional<Definition> present = Optional.ofNullable(state.definitions().get(command.name()));
+        if (state.version() < KnownVersions.firstWithDefinitions()) {
+            return noMove(
+                    state,
+                    new Answer.Refused(
+                            "a ledger of version " + state.version() + " has no definitions", HeightRoundStep.ZERO));
+        }
+        if (present.isEmpty() && state.definitions().size() >= Definition.MAX_COUNT) {
+            return noMove(
+                    state,
+                    new Answer.Refused(
+                            "the ledger is full: it has " + Definition.MAX_COUNT + " definitions",
+                            HeightRoundStep.ZERO));
+        }
+        if (present.filter(one -> one.signed().equals(command.signed())).isPresent()) {
+            return noMove(state, new Answer.Defined(true));
+        }
+        if (present.map(Definition::index).orElse(0L) != command.replaces()) {
+            return noMove(state, new Answer.Defined(false));
+        }
+        Definition next = new Definition(command.name(), index, command.signed());
+        return noMove(state.withDefinitions(List.of(next)), new Answer.Defined(true));
     }
 
     private static Transition upgrade(LedgerState state, int version, long index) {

@@ -11,24 +11,31 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Sha256;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * All enrolled keys with their marks. Immutable, so any thread may read a state while entries are applied. Two states
+ * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a state while entries are applied. Two states
  * are equal if and only if their hashes are.
  */
 public final class LedgerState {
     /** Nothing is enrolled. */
-    public static final LedgerState EMPTY = new LedgerState(1, List.of());
+    public static final LedgerState EMPTY = new LedgerState(1, List.of(), Collections.emptySortedMap());
 
     /** The most keys that a ledger can hold; this limits the size of snapshots. */
     public static final int MAX_KEYS = 1024;
 
     private final int version;
     private final List<KeyState> ascending;
+    private final SortedMap<String, Definition> definitions;
 
-    private LedgerState(int version, List<KeyState> ascending) {
+    private LedgerState(int version, List<KeyState> ascending, SortedMap<String, Definition> definitions) {
+        this.definitions = definitions;
         this.version = version;
         this.ascending = ascending;
     }
@@ -66,7 +73,7 @@ public final class LedgerState {
                 throw new IllegalArgumentException("keys ascend, each once");
             }
         }
-        return new LedgerState(version, List.copyOf(ascending));
+        return new LedgerState(version, List.copyOf(ascending), Collections.emptySortedMap());
     }
 
     /** The version of new entries: the newest one that all members know, as confirmed by an operator. */
@@ -83,6 +90,11 @@ public final class LedgerState {
     /** All enrolled keys, ascending by chain id, then key. */
     public List<KeyState> keys() {
         return ascending;
+    }
+
+    /** The definitions of chains and relays, by name. The same object is returned until one of them changes. */
+    public SortedMap<String, Definition> definitions() {
+        return definitions;
     }
 
     /**
@@ -161,7 +173,7 @@ public final class LedgerState {
 
     /** This state with another version for new entries. */
     LedgerState withVersion(int next) {
-        return of(next, ascending);
+        return of(next, ascending).withDefinitions(definitions.values());
     }
 
     /** This state with one key's state added or replaced. */
@@ -173,7 +185,25 @@ public final class LedgerState {
         } else {
             next.add(-place - 1, changed);
         }
-        return new LedgerState(version, List.copyOf(next));
+        return new LedgerState(version, List.copyOf(next), definitions);
+    }
+
+    /**
+     * This state with definitions added or replaced.
+     *
+     * @throws IllegalArgumentException if its version has none, or there are too many
+     */
+    LedgerState withDefinitions(Collection<Definition> changed) {
+        if (changed.isEmpty()) {
+            return this;
+        }
+        SortedMap<String, Definition> next = new TreeMap<>(definitions);
+        changed.forEach(one -> next.put(one.name(), one));
+        if (version < KnownVersions.firstWithDefinitions() || next.size() > Definition.MAX_COUNT) {
+            throw new IllegalArgumentException(
+                    "a ledger of version " + version + " cannot have " + next.size() + " definitions");
+        }
+        return new LedgerState(version, ascending, Collections.unmodifiableSortedMap(next));
     }
 
     private int place(KeyId key) {
@@ -196,12 +226,15 @@ public final class LedgerState {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof LedgerState state && version == state.version && ascending.equals(state.ascending);
+        return other instanceof LedgerState state
+                && version == state.version
+                && ascending.equals(state.ascending)
+                && definitions.equals(state.definitions);
     }
 
     @Override
     public int hashCode() {
-        return 31 * version + ascending.hashCode();
+        return Objects.hash(version, ascending, definitions);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkms.consensus.ledger.wire.DefinitionRecord;
 import io.raftkms.consensus.ledger.wire.DoubtRecord;
 import io.raftkms.consensus.ledger.wire.JumpRecord;
 import io.raftkms.consensus.ledger.wire.KeyStateRecord;
@@ -30,6 +31,12 @@ final class StateCodec {
         for (KeyState key : state.keys()) {
             wire.addKeys(toRecord(key));
         }
+        for (Definition one : state.definitions().values()) {
+            wire.addDefinitions(DefinitionRecord.newBuilder()
+                    .setName(one.name())
+                    .setIndex(one.index())
+                    .setSigned(one.signed()));
+        }
         return wire.build().toByteArray();
     }
 
@@ -39,8 +46,13 @@ final class StateCodec {
         try {
             LedgerRecord wire = LedgerRecord.parseFrom(bytes);
             state = LedgerState.of(
-                    wire.getVersion(),
-                    wire.getKeysList().stream().map(StateCodec::keyState).toList());
+                            wire.getVersion(),
+                            wire.getKeysList().stream()
+                                    .map(StateCodec::keyState)
+                                    .toList())
+                    .withDefinitions(wire.getDefinitionsList().stream()
+                            .map(one -> new Definition(one.getName(), one.getIndex(), one.getSigned()))
+                            .toList());
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("not a ledger: " + e.getMessage(), e);
         }

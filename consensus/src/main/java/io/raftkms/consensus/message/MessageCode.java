@@ -909,6 +909,18 @@ public enum MessageCode {
             "Upgrade not finalized",
             "Not every member reports a version that can read the next log entry format; a member that cannot would halt.",
             "Install the new version on the members named here, start them, and run the command again."),
+    DEFINITION_REFUSED(
+            2520,
+            ExitCode.REFUSED,
+            "Definition not changed",
+            "The definition of a chain or a relay cannot be changed like this.",
+            "Follow the message."),
+    DEFINITION_NOT_ACCEPTED(
+            2521,
+            ExitCode.FOUND,
+            "Definition not accepted",
+            "The log has a definition of a chain or a relay that this member cannot verify, or that is older than the one it has. The member keeps its last verified definition.",
+            "If the member that signed it was just removed, wait: another member signs it again. Otherwise a member has forged or replayed a log entry: replace that member, and repeat the last change of the chain or relay."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,

@@ -73,6 +73,11 @@ public record DataDirectory(Path root) {
     }
 
     /** The names of relays that may not ask for anything. */
+    /** The definitions of chains and relays that this member has verified. */
+    public Path definitions() {
+        return root.resolve("definitions");
+    }
+
     public Path revokedRelays() {
         return root.resolve("revoked-relays");
     }

@@ -250,7 +250,7 @@ class CommandCodecTest {
     @Test
     void refusesEmptyAndOverlongEntries() {
         assertUnknown("", "version 0");
-        assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES + 1), "more than 4096");
+        assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES + 1), "more than " + CommandCodec.MAX_ENTRY_BYTES);
         assertUnknown("00".repeat(CommandCodec.MAX_ENTRY_BYTES), "not a command");
         // An unknown field, 2,042 bytes long, after a noop of version 1: members of the first release refuse its
         // length.

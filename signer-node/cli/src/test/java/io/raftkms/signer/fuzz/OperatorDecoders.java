@@ -61,7 +61,8 @@ final class OperatorDecoders {
                         "bundle",
                         "signed bundles",
                         SignedBundles::verify,
-                        "signer.service.export.SignedBundle",
+                        "signer.service.export.SignedStatement",
+                        "signer.service.definitions.SignedDefinition",
                         "signer.cli.recovery.RecoverySource"),
                 Decoder.of(
                         "bundleStatement",

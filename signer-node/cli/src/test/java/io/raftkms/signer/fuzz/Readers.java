@@ -29,6 +29,7 @@ final class Readers {
             entry("signer.service.admin.MemberRoutes", "/proc, from the kernel"),
             entry("signer.service.relay.RelayProcess", "the name of its host, from the kernel"),
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
+            entry("signer.service.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry("signer.cli.connection.TmkmsStateFiles", "hands the bytes to StateFile"),

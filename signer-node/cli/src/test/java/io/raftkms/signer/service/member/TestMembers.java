@@ -10,6 +10,7 @@ import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -176,7 +177,13 @@ final class TestMembers implements AutoCloseable {
                         .allMatch(one -> one.member().ledger().key(key()).isPresent()));
     }
 
-    private void commit(Command command) throws Exception {
+    /** Gives the log the newest version, and waits until all running members have applied this. */
+    void finalizeUpgrade() throws Exception {
+        commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        awaitEqualLedgers();
+    }
+
+    void commit(Command command) throws Exception {
         Submission outcome = member(leader()).member().submit(command).get(START.toSeconds(), TimeUnit.SECONDS);
         assertThat(outcome).isInstanceOf(Submission.Applied.class);
     }

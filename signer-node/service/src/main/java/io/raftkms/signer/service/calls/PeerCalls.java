@@ -61,6 +61,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code SiteDrills}
  * <tr><td>{@link #SHARES}<td>{@code "threshold\n"}<td>protobuf {@link Call}<td>the marker and protobuf {@link Reply}<td>a
  *     voter with keys<td>a refusal<td>{@link ThresholdKeys}
+ * <tr><td>{@link #DEFINE}<td>{@code "define "}<td>a log entry<td>{@link DefineReply}<td>a voter with keys<td>a refusal
+ *     <td>{@code Definitions}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
@@ -104,7 +106,7 @@ public final class PeerCalls {
     public static final PeerCall<Command.Return, Nothing> RETURN_GUESS = new PeerCall<>(
             "return of a guess",
             Marker.beforeBody("return "),
-            new Codec<>(CommandCodec::encode, PeerCalls::readReturn),
+            new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Return.class)),
             NO_BYTES,
             (called, caller, unused) ->
                     unused.guess().member().equals(caller.toString()) ? Optional.empty() : Optional.of(Nothing.NOTHING),
@@ -122,6 +124,15 @@ public final class PeerCalls {
     /** Declared in the signing core, which cannot depend on this table. */
     public static final PeerCall<Call, Reply> SHARES = ThresholdKeys.CALL;
 
+    /** Asks the leader to append a definition that the caller has signed. The leader may be a witness. */
+    public static final PeerCall<Command.Define, DefineReply> DEFINE = new PeerCall<>(
+            "definition",
+            Marker.beforeBody("define "),
+            new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Define.class)),
+            json(DefineReply.class),
+            Right.voterWithKeys(caller -> new DefineReply(false, "only a voter with keys can change a definition")),
+            new DefineReply(false, "the leader cannot read the definition"));
+
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
             Marker.beforeBody("command "),
@@ -132,7 +143,7 @@ public final class PeerCalls {
 
     /** The calls in the order of the table. */
     public static final List<PeerCall<?, ?>> ALL =
-            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, COMMAND);
+            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, DEFINE, COMMAND);
 
     private PeerCalls() {}
 
@@ -162,6 +173,14 @@ public final class PeerCalls {
     public record DrillReply(boolean agreed, String refusal) {}
 
     /**
+     * @param taken whether the ledger has the definition now; if not, the caller may try again
+     * @param refusal why it never will; null otherwise
+     */
+    public record DefineReply(boolean taken, String refusal) {
+        public static final DefineReply NOT_TAKEN = new DefineReply(false, null);
+    }
+
+    /**
      * An operator's command on its way from the asked member to the leader.
      *
      * @param path of the route
@@ -182,15 +201,16 @@ public final class PeerCalls {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static Command.Return readReturn(byte[] entry) {
+    private static <C extends Command> C readEntry(byte[] entry, Class<C> kind) {
         try {
-            if (CommandCodec.decode(entry).command() instanceof Command.Return unused) {
-                return unused;
+            Command command = CommandCodec.decode(entry).command();
+            if (kind.isInstance(command)) {
+                return kind.cast(command);
             }
         } catch (UnknownEntryException e) {
             throw new IllegalArgumentException("it is not a log entry", e);
         }
-        throw new IllegalArgumentException("it is not the return of a guess");
+        throw new IllegalArgumentException("it is a log entry of another kind");
     }
 
     private static ForwardedCommand readCommand(byte[] json) {

@@ -10,6 +10,8 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.audit.AuditLog;
 import io.raftkms.signer.service.audit.AuditLog.AuditOwner;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.definitions.DefinitionSignal;
+import io.raftkms.signer.service.definitions.Definitions;
 import io.raftkms.signer.signing.peer.PeerDispatcher;
 import io.raftkms.signer.signing.threshold.AppliedIndex;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
@@ -35,6 +37,7 @@ record ClusterParts(
         PeerDispatcher calls,
         Optional<AuditLog> audit,
         ThresholdKeys shares,
+        Definitions definitions,
         ScheduledExecutorService ticks,
         ScheduledExecutorService checks) {
     /** Locks and checks the data directory, opens the ports, and begins the hello. Does not wait for the other members. */
@@ -48,7 +51,8 @@ record ClusterParts(
         Optional<AuditLog> audit = configuration.audit().enabled()
                 ? Optional.of(AuditLog.listening(configuration.audit(), owner, startup.clock()))
                 : Optional.empty();
-        AppliedIndex applied = new AppliedIndex(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
+        DefinitionSignal signal = new DefinitionSignal(audit.isPresent() ? audit.get() : AppliedObserver.NONE);
+        AppliedIndex applied = new AppliedIndex(signal);
 
         PeerCallHandler peers = new PeerCallHandler();
         RatisClusterMember member =
@@ -59,13 +63,17 @@ record ClusterParts(
                 member, keys, applied, data.givenShares(), startup.clock(), System::nanoTime, startup.random()));
         keys.cosignWith(shares);
         calls.serve(PeerCalls.SHARES, shares);
+        Definitions definitions = open.add(
+                new Definitions(member, settings, member.certificates(), signal, startup.clock(), startup.random()));
+        calls.serve(PeerCalls.DEFINE, definitions);
 
         // Not before the member has locked the directory. The next start applies again what is applied after the end of
         // the audit.
         audit.ifPresent(log -> open.add(log).begin());
         ScheduledExecutorService ticks = open.addScheduler("signer-tick");
         ScheduledExecutorService checks = open.addScheduler("signer-watch");
-        return new ClusterParts(member, settings, joiner, data, peers, calls, audit, shares, ticks, checks);
+        return new ClusterParts(
+                member, settings, joiner, data, peers, calls, audit, shares, definitions, ticks, checks);
     }
 
     /** How long the cluster may be without a leader before requests and links give up. */

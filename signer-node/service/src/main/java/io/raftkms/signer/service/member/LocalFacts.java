@@ -103,6 +103,7 @@ final class LocalFacts {
         List<String> all = new ArrayList<>(parts.keys().warnings());
         all.addAll(parts.placement().keyWatch().warnings());
         all.addAll(parts.cluster().shares().status().warnings());
+        all.addAll(parts.cluster().definitions().warnings());
         all.addAll(strayKeyFiles);
         parts.health().clock().warning().ifPresent(all::add);
         all.addAll(parts.signing().suspects().warnings());

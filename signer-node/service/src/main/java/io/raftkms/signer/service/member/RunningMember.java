@@ -9,6 +9,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.service.OwnProgram;
 import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.definitions.Definitions;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -99,6 +100,7 @@ public final class RunningMember implements AutoCloseable {
             chains.watch(startup, cluster);
             open.add(new WarmUp(cluster.member(), new Rehearsal(startup.random()), warmUp));
         }
+        cluster.definitions().start();
         started = true;
     }
 
@@ -116,6 +118,10 @@ public final class RunningMember implements AutoCloseable {
                 pauseBegins.run();
             }
         });
+    }
+
+    public Definitions definitions() {
+        return parts.cluster().definitions();
     }
 
     public ClusterMember member() {

@@ -45,6 +45,8 @@ class PeerCallsTest {
     private static final Command.Return RETURN =
             new Command.Return(GuessReturnsTest.KEY, GuessReturnsTest.guessOf(VOTER));
 
+    private static final Command.Define DEFINE = new Command.Define("chain.c", 0, ByteString.copyFromUtf8("x"));
+
     private final FakeMember member = new FakeMember();
 
     PeerCallsTest() {
@@ -68,6 +70,7 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.SHARES, SHARE_CALL)).isEqualTo("threshold\n" + text(SHARE_CALL.toByteArray()));
         assertThat(sent(PeerCalls.COMMAND, command("/v1/pause")))
                 .isEqualTo("command {\n  \"path\" : \"/v1/pause\",\n  \"body\" : \"e30=\"\n}");
+        assertThat(sent(PeerCalls.DEFINE, DEFINE)).isEqualTo("define " + text(CommandCodec.encode(DEFINE)));
         assertThat(member.statusCalls).hasSameSizeAs(PeerCalls.ALL);
     }
 
@@ -100,6 +103,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.REVOKED_RELAYS, Set.of("x"))).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.RETURN_GUESS, RETURN)).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/pause"))).containsExactly(VOTER, LISTENER, WITNESS);

@@ -1,0 +1,156 @@
+package io.raftkms.signer.service.api;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
+ * otherwise one broken member could make the others read files or run code. The constructor throws {@link
+ * IllegalArgumentException} with a sentence for operators.
+ *
+ * @param publicKey the consensus key in lower-case hex; each member finds its key or share by this
+ * @param threshold how many shares sign together; null for a whole key
+ * @param validators {@code tcp://} or {@code noise://} addresses of the nodes that members dial
+ * @param relays the nodes that relays dial
+ * @param rpc scheme, host and port of RPC nodes; an address with a path can contain a token, and stays in each member's file
+ * @param maxHeight the last height that is signed; null for no limit
+ * @param removed whether the chain was removed; its definition stays, so that an older one cannot return
+ */
+public record ChainDefinition(
+        String id,
+        String publicKey,
+        Integer threshold,
+        List<String> validators,
+        List<RelayNode> relays,
+        List<String> rpc,
+        Long maxHeight,
+        boolean sharedKey,
+        boolean rawBytes,
+        boolean guessVotes,
+        boolean stopOnForeignSignature,
+        boolean removed) {
+    private static final int MOST_ADDRESSES = 8;
+    private static final int LONGEST_ADDRESS = 330;
+
+    /**
+     * A validator node on the host of a relay.
+     *
+     * @param relay the relay's name
+     * @param port where the node listens for its signer, on loopback
+     */
+    public record RelayNode(String relay, int port) {
+        public RelayNode {
+            RelayDefinition.requireName(relay);
+            require(port >= 1 && port <= 65_535, "a port is between 1 and 65535");
+        }
+    }
+
+    public ChainDefinition {
+        require(
+                id != null && id.matches("[A-Za-z0-9_.-]{1,50}"),
+                "a chain id is 1-50 letters, digits, hyphens, underscores and dots");
+        require(
+                publicKey != null && validators != null && relays != null && rpc != null,
+                "a chain needs its key and its nodes");
+        ConsensusPublicKey key = ConsensusPublicKey.ofHex(publicKey);
+        publicKey = key.hex();
+        validators = validators.stream().map(ChainDefinition::validator).toList();
+        relays = List.copyOf(relays);
+        rpc = rpc.stream().map(ChainDefinition::rpc).toList();
+        for (List<?> addresses : List.of(validators, relays, rpc)) {
+            require(
+                    addresses.size() <= MOST_ADDRESSES,
+                    "a chain has at most " + MOST_ADDRESSES + " addresses of each kind");
+            require(Set.copyOf(addresses).size() == addresses.size(), "the same address is given twice");
+        }
+        require(
+                threshold == null || (threshold >= 2 && key.type() == KeyType.ED25519),
+                "a threshold is at least 2, and needs an Ed25519 key");
+        require(
+                threshold == null || !guessVotes,
+                "guess_votes needs a whole key: no member signs with its share before the node asks");
+        require(maxHeight == null || maxHeight >= 1, "max_height is at least 1");
+        require(
+                sharedKey || validators.size() + relays.size() <= 1,
+                "several validator nodes with one key need shared_key");
+    }
+
+    public KeyId key() {
+        return new KeyId(id, ConsensusPublicKey.ofHex(publicKey));
+    }
+
+    /** The same chain under another id. */
+    public ChainDefinition withId(String other) {
+        return new ChainDefinition(
+                other,
+                publicKey,
+                threshold,
+                validators,
+                relays,
+                rpc,
+                maxHeight,
+                sharedKey,
+                rawBytes,
+                guessVotes,
+                stopOnForeignSignature,
+                removed);
+    }
+
+    public ChainDefinition withRemoved(boolean isRemoved) {
+        return new ChainDefinition(
+                id,
+                publicKey,
+                threshold,
+                validators,
+                relays,
+                rpc,
+                maxHeight,
+                sharedKey,
+                rawBytes,
+                guessVotes,
+                stopOnForeignSignature,
+                isRemoved);
+    }
+
+    private static String validator(String text) {
+        require(
+                text != null && text.length() <= LONGEST_ADDRESS,
+                "the address of a validator node is missing or too long");
+        ValidatorAddress address = ValidatorAddress.parse(text, Path.of("/"))
+                .orElseThrow(() -> new IllegalArgumentException(text + " " + ValidatorSettings.addressRefusal(text)));
+        require(
+                address instanceof ValidatorAddress.Tcp,
+                "a unix socket belongs into the raftkms.toml of the member on that host");
+        return address.toString();
+    }
+
+    /** No message repeats the text, which may contain a password. */
+    private static String rpc(String text) {
+        String form =
+                "an rpc address in the cluster is http://HOST:PORT or https://HOST:PORT. One with a path or a user name can"
+                        + " contain a credential, and belongs into each member's raftkms.toml";
+        require(text != null && text.length() <= LONGEST_ADDRESS && text.matches("(?i)https?://[^/?#@\\s]+/?"), form);
+        String plain = text.replaceFirst("/$", "");
+        try {
+            URI address = new URI(plain);
+            require(address.getHost() != null && address.getPort() <= 65_535 && address.getPort() != 0, form);
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(form);
+        }
+        return plain;
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new IllegalArgumentException(otherwise);
+        }
+    }
+}

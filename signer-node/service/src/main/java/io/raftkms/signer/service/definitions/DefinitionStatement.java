@@ -1,0 +1,47 @@
+package io.raftkms.signer.service.definitions;
+
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.RelayDefinition;
+
+/**
+ * What a member signs: the definition of either a chain or a relay. A field that this program does not know makes the
+ * statement unreadable, since ignoring a setting could be unsafe.
+ *
+ * @param number higher than that of every earlier definition of the same name
+ * @param member id of the member that signs
+ * @param madeAt ISO 8601, by that member's clock
+ */
+public record DefinitionStatement(
+        String format,
+        String clusterId,
+        long number,
+        String member,
+        String madeAt,
+        ChainDefinition chain,
+        RelayDefinition relay) {
+    static final String FORMAT = "raftkms definition 1";
+
+    public DefinitionStatement {
+        if (!FORMAT.equals(format)
+                || clusterId == null
+                || member == null
+                || madeAt == null
+                || number < 1
+                || (chain == null) == (relay == null)) {
+            throw new IllegalArgumentException("it is not a definition of the format \"" + FORMAT + "\"");
+        }
+    }
+
+    static String nameOfChain(String id) {
+        return "chain." + id;
+    }
+
+    static String nameOfRelay(String name) {
+        return "relay." + name;
+    }
+
+    /** The name under which the ledger keeps it. */
+    public String name() {
+        return chain != null ? nameOfChain(chain.id()) : nameOfRelay(relay.name());
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftkms.signer.service.definitions;
+
+import io.raftkms.consensus.MemberId;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides whether a member accepts a definition from the log.
+ *
+ * <table>
+ * <caption>Each of these refuses it</caption>
+ * <tr><th>finding<th>protects against
+ * <tr><td>it is kept under another name than it states<td>a definition that was moved to another chain
+ * <tr><td>it is of another cluster, or no CA of this cluster has issued the certificate to its signer<td>forgery
+ * <tr><td>its signer is a witness, a listener or no member, or the certificate is revoked<td>a member that may not define
+ * <tr><td>its number is not above that of the accepted definition<td>a replay
+ * </table>
+ *
+ * @param revoked serial numbers of certificates, in hex
+ */
+record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certificate> authorities, Set<String> revoked) {
+    /** Why the definition under this name is not accepted in the place of the accepted one; empty if it is. */
+    Optional<String> refusal(String name, SignedDefinition offered, Optional<SignedDefinition> accepted) {
+        DefinitionStatement statement = offered.statement();
+        if (!statement.name().equals(name)) {
+            return Optional.of("it defines " + statement.name());
+        }
+        return distrust(offered)
+                .or(() -> accepted.map(known -> known.statement().number())
+                        .filter(known -> statement.number() <= known)
+                        .map(known -> "its number " + statement.number() + " is not above " + known
+                                + ", which this member has"));
+    }
+
+    /** Why the signature does not count, or no longer counts; empty if it counts. */
+    Optional<String> distrust(SignedDefinition definition) {
+        DefinitionStatement statement = definition.statement();
+        if (!statement.clusterId().equals(clusterId)) {
+            return Optional.of("it is of another cluster");
+        }
+        if (voters.stream()
+                .noneMatch(voter -> !voter.isWitness() && voter.toString().equals(statement.member()))) {
+            return Optional.of("its signer is not a voter with keys");
+        }
+        if (revoked.contains(definition.envelope().signer().getSerialNumber().toString(16))) {
+            return Optional.of("the certificate of its signer is revoked");
+        }
+        try {
+            definition.envelope().requireBy(clusterId, statement.member(), statement.madeAt(), authorities);
+            return Optional.empty();
+        } catch (IllegalArgumentException e) {
+            return Optional.of("its certificate is not from this cluster's CA for its signer");
+        }
+    }
+}
