@@ -4,6 +4,7 @@ import io.raftkms.signer.cli.audit.AuditCommand;
 import io.raftkms.signer.cli.bench.BenchCommand;
 import io.raftkms.signer.cli.bench.ConformanceCommand;
 import io.raftkms.signer.cli.bench.DemoCommand;
+import io.raftkms.signer.cli.chain.ChainCommand;
 import io.raftkms.signer.cli.cluster.ClusterCommand;
 import io.raftkms.signer.cli.config.ConfigCommand;
 import io.raftkms.signer.cli.console.CommandTree;
@@ -40,6 +41,7 @@ public final class Program {
             ReloadCommand.class,
             RelayCommand.class,
             TopCommand.class,
+            ChainCommand.class,
             StateCommand.class,
             PauseCommand.class,
             ResumeCommand.class,

@@ -1,5 +1,2 @@
-/**
- * How commands read a chain through RPC: its height, whether it is halted, and signatures of a key before the key is
- * enrolled.
- */
+/** {@code raftkms chain}: the commands for chains that the cluster defines. */
 package io.raftkms.signer.cli.chain;

@@ -2,12 +2,12 @@ package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.cli.chain.ChainReading;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.LedgerCommands;

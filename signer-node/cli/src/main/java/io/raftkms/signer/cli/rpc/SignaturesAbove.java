@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.chain;
+package io.raftkms.signer.cli.rpc;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;

@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.chain;
+package io.raftkms.signer.cli.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

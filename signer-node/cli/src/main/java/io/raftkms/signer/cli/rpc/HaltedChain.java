@@ -1,4 +1,4 @@
-package io.raftkms.signer.cli.chain;
+package io.raftkms.signer.cli.rpc;
 
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.rpc.ChainRpc;
