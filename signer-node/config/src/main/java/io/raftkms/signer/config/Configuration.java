@@ -149,6 +149,11 @@ public record Configuration(
         return new Configuration(file, cluster, tls, http, admin, log, audit, disk, List.of(), List.of(), List.of());
     }
 
+    /** The same with other chains and validator nodes. */
+    public Configuration withChains(List<ChainSettings> others, List<ValidatorSettings> nodes) {
+        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, others, nodes, keys);
+    }
+
     /**
      * The same with the membership that this member saved last, if it did so after somebody has edited the members in
      * the file.

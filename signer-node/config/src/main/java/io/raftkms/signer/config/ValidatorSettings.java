@@ -29,6 +29,9 @@ import java.util.regex.Pattern;
  */
 public record ValidatorSettings(
         ValidatorAddress address, String chainId, Path secretKey, Optional<String> key, OptionalLong maxHeight) {
+    /** The identity key of links that name no other one, relative to the home. */
+    public static final Path DEFAULT_SECRET_KEY = Path.of("secrets/kms-identity.key");
+
     static final Key<ValidatorAddress> ADDR = Key.required(
             "addr",
             ValueTypes.matching("`" + ValidatorAddress.FORM + "`", "(?s).{1,4200}")
@@ -41,7 +44,7 @@ public record ValidatorSettings(
     static final Key<Path> SECRET_KEY = Key.optional(
             "secret_key",
             ValueTypes.path(),
-            Path.of("secrets/kms-identity.key"),
+            DEFAULT_SECRET_KEY,
             "Identity key of the encrypted connection over TCP: base64 of 32 bytes, as `init` writes it. Not a consensus"
                     + " key. For `noise://`, all members need the same one.");
     static final Key<String> KEY = Key.unset(
