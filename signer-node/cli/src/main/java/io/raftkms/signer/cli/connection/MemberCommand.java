@@ -35,6 +35,11 @@ public abstract class MemberCommand<T> extends BaseCommand {
         return ExitCode.OK.code();
     }
 
+    /** A command line for the same member that can be pasted: {@code raftkms}, the words, and {@code -c} if it was given. */
+    protected final String commandLine(String words) {
+        return "raftkms " + words + config.argument();
+    }
+
     /** Refuses what cannot work with this configuration, before the member is asked. */
     protected void check(Configuration configuration) {}
 

@@ -50,6 +50,27 @@ public final class UpgradeCommands implements RouteGroup {
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.FINALIZE_UPGRADE, this::finalizeUpgrade);
+        AdminRoutes.post(router, AdminRoute.FIRST_UPGRADE, request -> upgradeForFirstDefinition());
+    }
+
+    /** As before the first enrolment: only a ledger without keys is upgraded, and a member that is down is no obstacle. */
+    private CompletableFuture<UpgradeReport> upgradeForFirstDefinition() {
+        ledger.requireLeader();
+        int needed = KnownVersions.firstWithDefinitions();
+        return new MemberVersions(member, newest).common().thenCompose(common -> {
+            LedgerState now = member.ledger();
+            if (now.version() >= needed) {
+                return CompletableFuture.completedFuture(new UpgradeReport(now.version(), true));
+            }
+            if (common < needed || !now.keys().isEmpty()) {
+                throw new CommandException(
+                        MessageCode.UPGRADE_REFUSED,
+                        "definitions need log entries of version " + needed + ", and "
+                                + (common < needed ? "a member runs an older release" : "keys are enrolled already"),
+                        "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
+            }
+            return commit(common);
+        });
     }
 
     /** Fails with {@link CommandException}. */

@@ -6,6 +6,9 @@ import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.api.CertificateReport;
 import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
+import io.raftkms.signer.service.api.DefineChainReport;
+import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.DrainReport;
 import io.raftkms.signer.service.api.EnrolRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
@@ -157,6 +160,17 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<UpgradeRequest, UpgradeReport> FINALIZE_UPGRADE =
             command("/v1/group/finalize-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.ANY_MEMBER);
 
+    /** Upgrades a ledger without keys for its first definition. */
+    public static final AdminRoute<UpgradeRequest, UpgradeReport> FIRST_UPGRADE = command(
+            "/v1/group/first-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
+    public static final AdminRoute<Void, DefinitionsReport> DEFINITIONS =
+            report("/v1/definitions", DefinitionsReport.class, Served.SOCKET);
+
+    /** The asked member signs the definition, and sends it to the leader itself. */
+    public static final AdminRoute<DefineChainRequest, DefineChainReport> DEFINE_CHAIN =
+            command("/v1/chains/define", DefineChainRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<SharesRequest, SharesReport> REFRESH_SHARES =
             command("/v1/shares/refresh", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
@@ -203,6 +217,9 @@ public record AdminRoute<Q, R>(
             ADD_MEMBER,
             REMOVE_MEMBER,
             FINALIZE_UPGRADE,
+            FIRST_UPGRADE,
+            DEFINITIONS,
+            DEFINE_CHAIN,
             REFRESH_SHARES,
             REPAIR_SHARE,
             ACCEPT_LOWERING,

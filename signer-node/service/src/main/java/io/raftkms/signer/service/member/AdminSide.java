@@ -6,6 +6,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.AdminServer;
 import io.raftkms.signer.service.admin.CommandForwarding;
 import io.raftkms.signer.service.admin.ConfirmCommands;
+import io.raftkms.signer.service.admin.DefinitionCommands;
 import io.raftkms.signer.service.admin.ExportCommands;
 import io.raftkms.signer.service.admin.ForwardedCommands;
 import io.raftkms.signer.service.admin.GroupCommands;
@@ -101,6 +102,7 @@ final class AdminSide {
                 new ThresholdCommands(cluster.shares()),
                 links.revoked(),
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
+                new DefinitionCommands(member, cluster.definitions(), links.blocking()),
                 new LeadershipCommands(member, view, parts.health().drain()),
                 links.drills().routes(view),
                 new PageRoutes(member, status.answers()),

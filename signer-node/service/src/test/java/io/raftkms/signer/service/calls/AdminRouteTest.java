@@ -38,6 +38,9 @@ class AdminRouteTest {
                 POST /v1/group/add AddMemberRequest GroupReport SOCKET MEMBERS_WITH_KEYS
                 POST /v1/group/remove RemoveMemberRequest GroupReport SOCKET ANY_MEMBER
                 POST /v1/group/finalize-upgrade UpgradeRequest UpgradeReport SOCKET ANY_MEMBER
+                POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
+                GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
+                POST /v1/chains/define DefineChainRequest DefineChainReport SOCKET NOBODY
                 POST /v1/shares/refresh SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/repair SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/accept-lowering LoweringRequest SharesReport SOCKET NOBODY

@@ -1,0 +1,122 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefinitionsReport;
+import io.raftkms.signer.service.api.UpgradeRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
+public final class ChainClient {
+    private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+
+    private final MemberConnection connection;
+    private final boolean dryRun;
+
+    /** @param dryRun whether changes are only checked */
+    public ChainClient(MemberConnection connection, boolean dryRun) {
+        this.connection = connection;
+        this.dryRun = dryRun;
+    }
+
+    public MemberConnection connection() {
+        return connection;
+    }
+
+    /** All definitions that the member has accepted, including the removed ones. */
+    public DefinitionsReport definitions() {
+        return connection.get(AdminRoute.DEFINITIONS);
+    }
+
+    /** The definition of a chain, which may be removed. Fails if the cluster has never defined the chain. */
+    public ChainDefinition defined(String id) {
+        DefinitionsReport all = definitions();
+        return all.chain(id).orElseThrow(() -> notDefined(id, all));
+    }
+
+    /** The definition of a chain that is not removed. */
+    public ChainDefinition inUse(String id) {
+        ChainDefinition chain = defined(id);
+        if (chain.removed()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    id + " was removed",
+                    "To use the chain again, add it with `raftkms chain add`.");
+        }
+        return chain;
+    }
+
+    /**
+     * Changes a chain, and returns when the asked member has applied the change.
+     *
+     * @param expected the definition from which the change was derived; null if there was none
+     * @return false if the chain had this definition already
+     */
+    public boolean define(ChainDefinition expected, ChainDefinition wanted) {
+        return dryRun ? check(expected, wanted) : send(expected, wanted, false);
+    }
+
+    /** As {@link #define}, but changes nothing. Call it before a step that is hard to undo. */
+    public boolean check(ChainDefinition expected, ChainDefinition wanted) {
+        if (expected == null && definitions().upgradeDue()) {
+            return true; // The cluster has no chain that could conflict, and the real run upgrades its log.
+        }
+        return send(expected, wanted, true);
+    }
+
+    /**
+     * Lets a cluster without keys write the newest log entries, as its first enrolment would. Call it before the first
+     * definition of a chain or a relay. It does nothing in a dry run, or where the operator has to decide.
+     */
+    public void upgradeIfDue() {
+        if (dryRun || !definitions().upgradeDue()) {
+            return;
+        }
+        connection.onLeader(
+                AdminRoute.FIRST_UPGRADE,
+                new UpgradeRequest(),
+                file -> "raftkms cluster finalize-upgrade -c " + file);
+        long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
+        // A follower applies the upgrade after the leader.
+        while (definitions().upgradeDue() && System.nanoTime() - deadline < 0) {
+            try {
+                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "interrupted", e);
+            }
+        }
+    }
+
+    private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {
+        return connection
+                .call(AdminRoute.DEFINE_CHAIN, new DefineChainRequest(expected, wanted, onlyCheck))
+                .changed();
+    }
+
+    private CommandException notDefined(String id, DefinitionsReport all) {
+        if (connection.configuration().chain(id).isPresent()) {
+            return new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    id + " is in " + connection.configuration().file() + ", and the cluster does not define it",
+                    "To move it into the cluster, run: raftkms chain adopt -c "
+                            + Text.shellWord(connection.configuration().file()) + " " + id);
+        }
+        List<String> known = all.chains().stream()
+                .filter(chain -> !chain.removed())
+                .map(ChainDefinition::id)
+                .toList();
+        return new CommandException(
+                MessageCode.DEFINITION_REFUSED,
+                "the cluster defines no chain " + id + Text.meant(id, known),
+                "`raftkms chain list` shows the chains.");
+    }
+}
