@@ -46,9 +46,12 @@ import org.bouncycastle.crypto.params.KeyParameter;
 import org.bouncycastle.crypto.params.ParametersWithIV;
 
 /**
- * An Ed25519 key as encrypted PKCS#8 in PEM, as {@code openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc} writes it. AES-CBC
+ * A key as encrypted PKCS#8 in PEM, as {@code openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc} writes it. AES-CBC
  * does not show whether a file was changed. So raftkms writes the public key in a line above, which OpenSSL skips, and
  * compares it after decryption. Two equal files are equal objects.
+ *
+ * <p>OpenSSL can use only Ed25519 keys. The other types have an algorithm identifier of raftkms, and the length of their
+ * public key says which type they are.
  *
  * @param ciphertext whole blocks, at least one
  * @param publicKey empty for a file that OpenSSL wrote
@@ -67,11 +70,18 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
 
     /** Encrypts a key, which remains the caller's. */
     public static EncryptedKeyFile of(SecretSeed seed, Passphrase passphrase, SecureRandom random) {
-        ScryptAes encryption = ScryptAes.random(random);
-        byte[] plain = Ed25519Pkcs8.encode(seed);
+        return of(seed, ShareLock.random(passphrase, random), random);
+    }
+
+    /** Encrypts a key with the salt of the lock. Do not use the same lock for share files, which have another cipher. */
+    public static EncryptedKeyFile of(SecretSeed seed, ShareLock lock, SecureRandom random) {
+        ScryptAes encryption = ScryptAes.usual(lock.salt(), random);
+        byte[] plain = seed.type() == KeyType.ED25519 ? Ed25519Pkcs8.encode(seed) : OtherPkcs8.encode(seed);
         try {
             return new EncryptedKeyFile(
-                    encryption, encryption.encrypt(plain, passphrase), Optional.of(seed.ed25519PublicKey()));
+                    encryption,
+                    ByteString.copyFrom(encryption.apply(true, plain, lock.key())),
+                    Optional.of(seed.publicKey()));
         } finally {
             Arrays.fill(plain, (byte) 0);
         }
@@ -114,13 +124,22 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     private static Optional<ConsensusPublicKey> publicKey(String head) throws FileFormatException {
         Matcher line = PUBLIC_KEY_LINE.matcher(head);
         return line.find()
-                ? Optional.of(new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(decoded(line.group(1)))))
+                ? Optional.of(ConsensusPublicKey.ofHex(HexFormat.of().formatHex(decoded(line.group(1)))))
                 : Optional.empty();
     }
 
     private static byte[] decoded(String base64) throws FileFormatException {
         return Base64Text.decode(base64.getBytes(StandardCharsets.ISO_8859_1))
                 .orElseThrow(() -> damaged("text that is not base64"));
+    }
+
+    private static FileFormatException wrongPassphrase() {
+        return new FileFormatException(
+                FileKind.ENCRYPTED_KEY,
+                FileProblem.WRONG_PASSPHRASE,
+                "",
+                "a passphrase that does not open it",
+                "the one with which it was encrypted");
     }
 
     static FileFormatException damaged(String found) {
@@ -131,15 +150,29 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     /**
      * Opens the key. This takes up to 32 MiB of memory.
      *
-     * @return the Ed25519 seed, which the caller destroys
+     * @return the secret, which the caller destroys
      * @throws FileFormatException with {@link FileProblem#WRONG_PASSPHRASE}; with {@link FileProblem#UNSUPPORTED_KEY} for a key
      *     of another type; otherwise if the file was changed
      */
     public SecretSeed open(Passphrase passphrase) throws FileFormatException {
-        byte[] plain = encryption.decrypt(ciphertext, passphrase);
+        return parsed(encryption.decrypt(ciphertext, passphrase));
+    }
+
+    /** The salt, if a {@link ShareLock} can open this file: OpenSSL can also write files of another cost. */
+    public Optional<ByteString> lockSalt() {
+        return Optional.of(encryption.salt()).filter(any -> encryption.hasUsualCost());
+    }
+
+    /** As {@link #open(Passphrase)}, with the lock for {@link #lockSalt}, and without a slow derivation. */
+    public SecretSeed open(ShareLock lock) throws FileFormatException {
+        return parsed(encryption.apply(false, ciphertext.toByteArray(), lock.key()));
+    }
+
+    private SecretSeed parsed(byte[] plain) throws FileFormatException {
         try {
-            SecretSeed seed = Ed25519Pkcs8.parse(plain);
-            if (publicKey.isPresent() && !publicKey.get().equals(seed.ed25519PublicKey())) {
+            KeyType type = publicKey.map(ConsensusPublicKey::type).orElse(KeyType.ED25519);
+            SecretSeed seed = type == KeyType.ED25519 ? Ed25519Pkcs8.parse(plain) : OtherPkcs8.parse(type, plain);
+            if (publicKey.isPresent() && !publicKey.get().equals(seed.publicKey())) {
                 seed.destroy();
                 throw damaged("a private key that does not belong to the public key above it");
             }
@@ -183,22 +216,22 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         static final int BLOCK = 16;
 
         private static final int KEY_BYTES = 32;
-        private static final int SALT_BYTES = 16;
+        private static final int USUAL_COST = 1 << 14;
+        private static final int USUAL_BLOCK_SIZE = 8;
         private static final int MOST_COST = 1 << 15;
         private static final int MOST_LANES = 16;
         /** OpenSSL refuses to read files that need more. */
         private static final long MOST_MEMORY = 32L << 20;
 
-        /** New random values, with OpenSSL's defaults for the cost: 16 MiB. */
-        static ScryptAes random(SecureRandom random) {
-            byte[] bytes = new byte[SALT_BYTES + BLOCK];
-            random.nextBytes(bytes);
-            return new ScryptAes(
-                    ByteString.copyFrom(bytes, 0, SALT_BYTES),
-                    1 << 14,
-                    8,
-                    1,
-                    ByteString.copyFrom(bytes, SALT_BYTES, BLOCK));
+        /** With a new IV, and OpenSSL's defaults for the cost, which {@link ShareLock} has too: 16 MiB. */
+        static ScryptAes usual(ByteString salt, SecureRandom random) {
+            byte[] iv = new byte[BLOCK];
+            random.nextBytes(iv);
+            return new ScryptAes(salt, USUAL_COST, USUAL_BLOCK_SIZE, 1, ByteString.copyFrom(iv));
+        }
+
+        boolean hasUsualCost() {
+            return cost == USUAL_COST && blockSize == USUAL_BLOCK_SIZE && lanes == 1;
         }
 
         /**
@@ -280,18 +313,13 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                                     NISTObjectIdentifiers.id_aes256_CBC, new DEROctetString(iv.toByteArray()))));
         }
 
-        /** Encrypts whole blocks. */
-        ByteString encrypt(byte[] plain, Passphrase passphrase) {
-            return ByteString.copyFrom(apply(true, plain, passphrase));
-        }
-
         /** Decrypts whole blocks; the caller wipes the result. */
         byte[] decrypt(ByteString encrypted, Passphrase passphrase) {
-            return apply(false, encrypted.toByteArray(), passphrase);
+            return apply(false, encrypted.toByteArray(), key(passphrase));
         }
 
-        private byte[] apply(boolean encrypt, byte[] in, Passphrase passphrase) {
-            KeyParameter key = key(passphrase);
+        /** Encrypts or decrypts whole blocks, and wipes the key. */
+        private byte[] apply(boolean encrypt, byte[] in, KeyParameter key) {
             try {
                 CBCModeCipher cipher = CBCBlockCipher.newInstance(AESEngine.newInstance());
                 cipher.init(encrypt, new ParametersWithIV(key, iv.toByteArray()));
@@ -352,12 +380,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         static SecretSeed parse(byte[] plain) throws FileFormatException {
             int algorithm = algorithmAt(plain);
             if (algorithm < 0) {
-                throw new FileFormatException(
-                        FileKind.ENCRYPTED_KEY,
-                        FileProblem.WRONG_PASSPHRASE,
-                        "",
-                        "a passphrase that does not open it",
-                        "the one with which it was encrypted");
+                throw wrongPassphrase();
             }
             boolean ed25519 = algorithm == ALGORITHM_AT
                     && Arrays.equals(plain, ALGORITHM_AT, HEAD.length, HEAD, ALGORITHM_AT, HEAD.length);
@@ -406,6 +429,59 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                         FileKind.ENCRYPTED_KEY, FileProblem.UNSUPPORTED_KEY, "", "a key of " + name, "an Ed25519 key");
             } catch (IOException | RuntimeException e) {
                 return EncryptedKeyFile.damaged("a damaged key behind the right passphrase");
+            }
+        }
+    }
+
+    /** A key of another type than Ed25519 in PKCS#8: the bytes of {@link SecretSeed}, as CometBFT stores them. */
+    private static final class OtherPkcs8 {
+        /** Made from a random UUID (ITU-T X.667), which needs no registration. */
+        private static final ASN1ObjectIdentifier ALGORITHM =
+                new ASN1ObjectIdentifier("2.25.7851099419966108677537721380365851377");
+
+        private OtherPkcs8() {}
+
+        /** Whole blocks, which the caller wipes. */
+        static byte[] encode(SecretSeed seed) {
+            byte[] secret = seed.copy();
+            byte[] frame = frame(seed.type());
+            int padding = ScryptAes.BLOCK - frame.length % ScryptAes.BLOCK;
+            byte[] plain = Arrays.copyOf(frame, frame.length + padding);
+            System.arraycopy(secret, 0, plain, frame.length - secret.length, secret.length);
+            Arrays.fill(plain, frame.length, plain.length, (byte) padding);
+            Arrays.fill(secret, (byte) 0);
+            return plain;
+        }
+
+        /** @param plain at least one block; the first one shows whether the passphrase was right */
+        static SecretSeed parse(KeyType type, byte[] plain) throws FileFormatException {
+            byte[] frame = frame(type);
+            if (!Arrays.equals(plain, 0, ScryptAes.BLOCK, frame, 0, ScryptAes.BLOCK)) {
+                throw wrongPassphrase();
+            }
+            if (plain.length <= frame.length) {
+                throw damaged("a key that was cut");
+            }
+            byte[] secret = Arrays.copyOfRange(plain, frame.length - SecretSeed.length(type), frame.length);
+            try {
+                return SecretSeed.of(type, secret)
+                        .orElseThrow(() -> damaged("a damaged key behind the right passphrase"));
+            } finally {
+                Arrays.fill(secret, (byte) 0);
+            }
+        }
+
+        /** The encoding with zeros instead of the secret, which is its end. */
+        private static byte[] frame(KeyType type) {
+            try {
+                return new DERSequence(new ASN1Encodable[] {
+                            new ASN1Integer(0),
+                            new AlgorithmIdentifier(ALGORITHM),
+                            new DEROctetString(new byte[SecretSeed.length(type)])
+                        })
+                        .getEncoded(ASN1Encoding.DER);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
             }
         }
     }

@@ -10,7 +10,7 @@ public enum FileKind {
     /** A consensus key file whose form is not known yet. */
     CONSENSUS_KEY("consensus key file", 16 * 1024, true),
     IDENTITY_KEY("identity key file", 4 * 1024, true),
-    ENCRYPTED_KEY("encrypted key file", 4 * 1024, true),
+    ENCRYPTED_KEY("encrypted key file", 16 * 1024, true),
     KEY_SHARE("share file", 16 * 1024, true),
     HORCRUX_SHARD("Horcrux shard", 16 * 1024, true),
     PASSPHRASE("passphrase file", 1024, true),

@@ -9,7 +9,10 @@ import org.bouncycastle.crypto.modes.ChaCha20Poly1305;
 import org.bouncycastle.crypto.params.AEADParameters;
 import org.bouncycastle.crypto.params.KeyParameter;
 
-/** The key that a passphrase gives for one salt. A member keeps it, so that it can store a refreshed share. */
+/**
+ * The key that a passphrase gives for one salt. A member keeps it, so that it can store a refreshed share, and so that many
+ * files with one salt need only one slow derivation.
+ */
 public final class ShareLock {
     private static final int SALT_BYTES = 16;
     private static final int KEY_BYTES = 32;
@@ -35,6 +38,11 @@ public final class ShareLock {
 
     public ByteString salt() {
         return salt;
+    }
+
+    /** A copy, which the caller wipes. */
+    KeyParameter key() {
+        return new KeyParameter(key.getKey());
     }
 
     ByteString encrypt(byte[] plain, SecureRandom random) {

@@ -298,7 +298,7 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "encrypt",
             description = {
-                "Copies a key file into an encrypted one of mode 0600, which OpenSSL reads, too; or a share file likewise.",
+                "Write an encrypted copy of a key or share file (mode 0600). OpenSSL can read an encrypted Ed25519 key.",
                 "If IN is encrypted already, OUT gets a new passphrase."
             })
     public static final class EncryptCommand extends BaseCommand {
@@ -396,7 +396,7 @@ public final class SoftsignCommand extends CommandGroup {
             }
             try (SecretSeed seed = files().readEncrypted(in, Optional.ofNullable(passphraseFile))) {
                 files().create(out, seed);
-                output.print("decrypted " + in + " into " + out, out, seed.publicKey());
+                output.print("decrypted " + in + " into " + out + KeyOutput.format(seed.type()), out, seed.publicKey());
             }
             return 0;
         }

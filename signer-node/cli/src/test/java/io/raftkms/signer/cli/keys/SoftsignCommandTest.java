@@ -97,8 +97,12 @@ class SoftsignCommandTest {
         Result result =
                 run("encrypt", file.toString(), out.toString(), "--passphrase-file=" + passphraseFile("open sesame\n"));
 
-        assertThat(result.fault).contains(MessageCode.KEY_TYPE_UNSUPPORTED);
-        assertThat(out).doesNotExist();
+        Path back = dir.resolve("back.json");
+        run("decrypt", out.toString(), back.toString(), "--passphrase-file=" + passphraseFile("open sesame\n"));
+
+        assertThat(result.fault).isEmpty();
+        assertThat(out).content().contains("ENCRYPTED PRIVATE KEY");
+        assertThat(back).hasSameBinaryContentAs(file);
     }
 
     @Test

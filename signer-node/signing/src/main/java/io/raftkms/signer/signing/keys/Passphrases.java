@@ -1,5 +1,11 @@
 package io.raftkms.signer.signing.keys;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
+import java.util.Arrays;
+import java.security.MessageDigest;
+import io.raftkms.protocol.Sha256;
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;
@@ -21,6 +27,8 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
 
     private final SecretFile secrets;
     private final PassphrasePrompt prompt;
+    /** Only for passphrases in files, which this process can read at any time. By the hash of salt and passphrase. */
+    private final Map<ByteString, ShareLock> derived = new ConcurrentHashMap<>();
 
     public Passphrases(SecretFile secrets, PassphrasePrompt prompt) {
         this.secrets = secrets;
@@ -50,12 +58,23 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
             return open(file, key, typed(file));
         }
         try {
-            return open(file, key, read(stored.get()));
+            return openWithStored(file, key, stored.get());
         } catch (KeyFaultException e) {
             if (e.fault() != MessageCode.KEY_PASSPHRASE_WRONG) {
                 throw e;
             }
             return openAsOpenSsl(file, key, stored.get()).orElseThrow(() -> e);
+        }
+    }
+
+    private SecretSeed openWithStored(Path file, EncryptedKeyFile key, Path passphraseFile) throws KeyFaultException {
+        if (key.lockSalt().isEmpty()) {
+            return open(file, key, read(passphraseFile));
+        }
+        try {
+            return key.open(lock(passphraseFile, key.lockSalt().get()));
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(file, e);
         }
     }
 
@@ -81,12 +100,31 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
     @Override
     public ShareLock unlock(Path file, ShareFile content, Optional<Path> passphraseFile) throws KeyFaultException {
         Optional<Path> stored = passphraseFile.or(() -> secrets.credential(credentialOf(file)));
-        try (Passphrase passphrase = stored.isPresent() ? read(stored.get()) : typed(file)) {
-            ShareLock lock = new ShareLock(passphrase, content.salt().orElseThrow());
+        ByteString salt = content.salt().orElseThrow();
+        try {
+            ShareLock lock = stored.isPresent() ? lock(stored.get(), salt) : typedLock(file, salt);
             content.shares(Optional.of(lock));
             return lock;
         } catch (FileFormatException e) {
             throw KeyFaultException.of(file, e);
+        }
+    }
+
+    /** The lock that the passphrase in a file gives for a salt. Only the first call for both is slow. */
+    public ShareLock lock(Path passphraseFile, ByteString salt) throws KeyFaultException {
+        try (Passphrase passphrase = read(passphraseFile)) {
+            MessageDigest digest = Sha256.digest();
+            digest.update(Sha256.of(salt.toByteArray()));
+            byte[] secret = passphrase.copy();
+            ByteString both = ByteString.copyFrom(digest.digest(secret));
+            Arrays.fill(secret, (byte) 0);
+            return derived.computeIfAbsent(both, any -> new ShareLock(passphrase, salt));
+        }
+    }
+
+    private ShareLock typedLock(Path file, ByteString salt) throws KeyFaultException {
+        try (Passphrase passphrase = typed(file)) {
+            return new ShareLock(passphrase, salt);
         }
     }
 

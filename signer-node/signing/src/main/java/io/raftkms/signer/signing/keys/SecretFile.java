@@ -59,7 +59,7 @@ public final class SecretFile {
     }
 
     /** The systemd credential of this name, if this process has one. */
-    Optional<Path> credential(String name) {
+    public Optional<Path> credential(String name) {
         return credentials.map(directory -> directory.resolve(name)).filter(Files::exists);
     }
 

@@ -1,7 +1,5 @@
 package io.raftkms.signer.signing.keys;
 
-import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ImportedKey;
@@ -75,7 +73,8 @@ public final class SoftsignKeyFile {
     /** As {@link #read}, but does not check who else has access. For comparing the key with other keys. */
     public SecretSeed readUnchecked(Path file, SoftsignFormat format, Optional<Path> passphraseFile)
             throws KeyFaultException {
-        return read(file, kind(format), passphraseFile, content -> SoftsignKey.parse(format, content));
+        // An encrypted key can be longer than a plain one, whose parser has its own limit.
+        return read(file, FileKind.CONSENSUS_KEY, passphraseFile, content -> SoftsignKey.parse(format, content));
     }
 
     private SecretSeed read(Path file, FileKind kind, Optional<Path> passphraseFile, SecretFormat<SecretSeed> plain)
@@ -104,23 +103,10 @@ public final class SoftsignKeyFile {
         }
     }
 
-    /** As {@link #create}, but writes an {@link EncryptedKeyFile}, which holds only Ed25519 keys. */
+    /** As {@link #create}, but writes an {@link EncryptedKeyFile}. */
     public void createEncrypted(Path file, SecretSeed seed, Passphrase passphrase, SecureRandom random)
             throws KeyFaultException {
-        if (seed.type() != KeyType.ED25519) {
-            throw new KeyFaultException(
-                    MessageCode.KEY_TYPE_UNSUPPORTED,
-                    "only Ed25519 keys can be encrypted, and this is a " + seed.type() + " key; nothing was written",
-                    "Use the priv_validator_key.json as it is, with key_format = \"json\" and mode 600.");
-        }
         files.create(file, EncryptedKeyFile.of(seed, passphrase, random).encode());
-    }
-
-    private static FileKind kind(SoftsignFormat format) {
-        return switch (format) {
-            case BASE64 -> FileKind.SOFTSIGN_KEY;
-            case JSON -> FileKind.PRIV_VALIDATOR_KEY;
-        };
     }
 
     /** Opens encrypted key files. */
@@ -132,7 +118,7 @@ public final class SoftsignKeyFile {
          * @param file where the key was read
          * @param key what was in the file
          * @param passphraseFile as configured for this key
-         * @return the Ed25519 seed, which the caller destroys
+         * @return the secret, which the caller destroys
          * @throws KeyFaultException if there is no passphrase or a wrong one, or if the file was changed
          */
         SecretSeed open(Path file, EncryptedKeyFile key, Optional<Path> passphraseFile) throws KeyFaultException;
