@@ -1,0 +1,312 @@
+package io.raftkms.signer.service.keys;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.files.ShareLock;
+import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
+import io.raftkms.signer.config.KeySettings.ThresholdSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The keys and shares that were pushed to this member: {@code pushed-keys/ADDRESS.key} and {@code ADDRESS.share} in its home.
+ * They are ordinary key and share files. They are not in {@code data/}, because a recovery brings the data directories of all
+ * members to one host. No file is ever replaced or deleted here. Thread-safe.
+ *
+ * <p>With a passphrase, all keys have one salt and all shares another, so that opening them needs two slow derivations.
+ */
+public final class PushedKeys {
+    /** The systemd credential with the passphrase, if the configuration names no file. */
+    public static final String CREDENTIAL = "pushed-keys.pass";
+
+    private static final String KEY = ".key";
+    private static final String SHARE = ".share";
+    private static final int SALT_BYTES = 16;
+    /** A broken member must not fill the disks of the others. */
+    private static final int MOST_FILES = 5000;
+
+    private final Supplier<Configuration> configuration;
+    private final SecretFile secrets;
+    private final Passphrases passphrases;
+    private final SecureRandom random;
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    /** @param configuration the one in use, which a reload changes */
+    public PushedKeys(Supplier<Configuration> configuration, SecretFile secrets, SecureRandom random) {
+        this.configuration = configuration;
+        this.secrets = secrets;
+        this.passphrases = Passphrases.stored(secrets);
+        this.random = random;
+    }
+
+    /**
+     * The pushed key or share of a chain, as if the configuration named it. Opens no file, and works beside a running member.
+     *
+     * @return empty if this member has no such file
+     */
+    public static Optional<KeySettings> settingsOf(
+            Configuration configuration, SecretFile secrets, ChainDefinition chain) {
+        ConsensusPublicKey key = chain.key().publicKey();
+        Path file = file(configuration, key, chain.threshold() == null ? KEY : SHARE);
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        List<String> ids = List.of(chain.id());
+        Optional<Path> passphrase = passphraseFile(configuration, secrets);
+        return Optional.of(
+                chain.threshold() == null
+                        ? new SoftsignSettings(
+                                file.toString(), ids, SoftsignKey.formatOf(key.type()), file, passphrase, Optional.of(key))
+                        : new ThresholdSettings(file.toString(), ids, file, passphrase));
+    }
+
+    public static Path directory(Configuration configuration) {
+        return configuration.home().resolve("pushed-keys");
+    }
+
+    /** The listener runs when new files are durable, and before the push is answered. It may block. */
+    public void onStored(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    void tellListeners() {
+        listeners.forEach(Runnable::run);
+    }
+
+    Path keyFile(ConsensusPublicKey key) {
+        return file(configuration.get(), key, KEY);
+    }
+
+    Path shareFile(ConsensusPublicKey key) {
+        return file(configuration.get(), key, SHARE);
+    }
+
+    /** Opens a pushed key, which the caller destroys. */
+    SecretSeed readKey(ConsensusPublicKey key) throws KeyFaultException {
+        Path file = keyFile(key);
+        SecretSeed seed =
+                new SoftsignKeyFile(secrets, passphrases).read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
+        if (!seed.publicKey().equals(key)) {
+            seed.destroy();
+            throw new KeyFaultException(MessageCode.KEY_DAMAGED, file + " has another key than its name says");
+        }
+        return seed;
+    }
+
+    ShareKeyFile readShare(ConsensusPublicKey key) throws KeyFaultException {
+        return ShareKeyFile.open(secrets, shareFile(key), passphrases, passphraseFile());
+    }
+
+    /**
+     * Decides how new files are encrypted. The caller lets only one thread write.
+     *
+     * @throws KeyFaultException if this member must not store plain keys and has no passphrase, or if its passphrase does
+     *     not open the files that are there
+     */
+    Writer writer() throws KeyFaultException {
+        List<Path> stored = stored();
+        Optional<Path> passphrase = passphraseFile();
+        if (passphrase.isPresent()) {
+            passphrases.read(passphrase.get()).destroy();
+        } else {
+            requireNothingEncrypted(stored);
+        }
+        return new Writer(stored, passphrase);
+    }
+
+    /** Writes the files of one push. */
+    final class Writer {
+        private final List<Path> before;
+        private final Optional<Path> passphrase;
+        private Optional<ShareLock> keyLock = Optional.empty();
+        private Optional<ShareLock> shareLock = Optional.empty();
+        private int count;
+
+        private Writer(List<Path> before, Optional<Path> passphrase) {
+            this.before = before;
+            this.passphrase = passphrase;
+            this.count = before.size();
+        }
+
+        boolean encrypts() {
+            return passphrase.isPresent();
+        }
+
+        /** @param seed stays the caller's */
+        void store(SecretSeed seed) throws KeyFaultException {
+            if (encrypts() && keyLock.isEmpty()) {
+                keyLock = Optional.of(lock(KEY));
+            }
+            create(
+                    keyFile(seed.publicKey()),
+                    keyLock.map(lock -> EncryptedKeyFile.of(seed, lock, random).encode())
+                            .orElseGet(() -> SoftsignKey.encode(seed)));
+        }
+
+        /** @param shares none for a member that waits for a repair */
+        void store(ConsensusPublicKey key, int threshold, List<KeyShare> shares) throws KeyFaultException {
+            if (encrypts() && shareLock.isEmpty()) {
+                shareLock = Optional.of(lock(SHARE));
+            }
+            create(
+                    shareFile(key),
+                    ShareFile.of(key, threshold, shares, shareLock, random).encode());
+        }
+
+        /** Takes the salt from a file of this kind that the passphrase opens, so a member never has two passphrases. */
+        private ShareLock lock(String suffix) throws KeyFaultException {
+            Optional<ByteString> salt = Optional.empty();
+            for (String kind : List.of(KEY, SHARE)) {
+                Optional<ByteString> found = checkedSalt(kind);
+                salt = kind.equals(suffix) ? found : salt;
+            }
+            return passphrases.lock(passphrase.orElseThrow(), salt.orElseGet(() -> {
+                byte[] bytes = new byte[SALT_BYTES];
+                random.nextBytes(bytes);
+                return ByteString.copyFrom(bytes);
+            }));
+        }
+
+        /** One damaged file must not keep other keys out, so this fails only if the passphrase opens none. */
+        private Optional<ByteString> checkedSalt(String suffix) throws KeyFaultException {
+            KeyFaultException wrong = null;
+            for (Path file : before) {
+                try {
+                    Optional<ByteString> salt = file.toString().endsWith(suffix) ? openedSalt(file) : Optional.empty();
+                    if (salt.isPresent()) {
+                        return salt;
+                    }
+                } catch (KeyFaultException e) {
+                    wrong = e.fault() == MessageCode.KEY_PASSPHRASE_WRONG ? e : wrong;
+                }
+            }
+            if (wrong != null) {
+                throw wrong;
+            }
+            return Optional.empty();
+        }
+
+        private Optional<ByteString> openedSalt(Path file) throws KeyFaultException {
+            if (!isEncrypted(file)) {
+                return Optional.empty();
+            }
+            if (file.toString().endsWith(SHARE)) {
+                ShareFile share = secrets.read(file, FileKind.KEY_SHARE, ShareFile::parse);
+                return Optional.of(passphrases.unlock(file, share, passphrase).salt());
+            }
+            EncryptedKeyFile key = secrets.read(file, FileKind.ENCRYPTED_KEY, EncryptedKeyFile::parse);
+            passphrases.open(file, key, passphrase).destroy();
+            return key.lockSalt();
+        }
+
+        /** The file appears under its name only when it is complete, so a push can be repeated after a crash. */
+        private void create(Path file, byte[] content) throws KeyFaultException {
+            try {
+                if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                    throw new KeyFaultException(
+                            MessageCode.FILE_EXISTS, file + " already exists, and a key is never overwritten");
+                }
+                if (++count > MOST_FILES) {
+                    throw new KeyFaultException(
+                            MessageCode.FILE_NOT_WRITTEN,
+                            file.getParent() + " has " + MOST_FILES + " files; move unused keys out of it");
+                }
+                if (!Files.isDirectory(file.getParent())) {
+                    DurableFiles.createDirectory(file.getParent());
+                }
+                DurableFiles.replace(file, content);
+            } catch (IOException e) {
+                throw new KeyFaultException(
+                        MessageCode.FILE_NOT_WRITTEN, file + " cannot be written: " + PlainCause.of(e));
+            } finally {
+                Arrays.fill(content, (byte) 0);
+            }
+        }
+    }
+
+    private void requireNothingEncrypted(List<Path> stored) throws KeyFaultException {
+        Configuration now = configuration.get();
+        List<Path> files = new ArrayList<>(stored);
+        now.keyFiles().forEach(key -> files.add(key.path()));
+        now.shareFiles().forEach(share -> files.add(share.path()));
+        Optional<Path> encrypted = files.stream().filter(this::isEncrypted).findFirst();
+        if (encrypted.isPresent()) {
+            throw new KeyFaultException(
+                    MessageCode.KEY_PASSPHRASE_MISSING,
+                    encrypted.get() + " is encrypted, so this member stores no plain key. Set passphrase_file under"
+                            + " [pushed_keys] in " + now.file() + " and run raftkms reload, or give its service the"
+                            + " credential " + CREDENTIAL);
+        }
+    }
+
+    /** A file that cannot be read counts as plain: no member signs with it. */
+    private boolean isEncrypted(Path file) {
+        try {
+            return secrets.readUnchecked(file, FileKind.CONSENSUS_KEY, PushedKeys::isEncrypted);
+        } catch (KeyFaultException unreadable) {
+            return false;
+        }
+    }
+
+    private static boolean isEncrypted(byte[] content) throws FileFormatException {
+        return ShareFile.isShareFile(content)
+                ? ShareFile.parse(content).salt().isPresent()
+                : EncryptedKeyFile.isEncryptedKey(content);
+    }
+
+    private List<Path> stored() throws KeyFaultException {
+        Path directory = directory(configuration.get());
+        if (Files.notExists(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> !file.getFileName().toString().startsWith("."))
+                    .sorted()
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, directory + " cannot be read: " + PlainCause.of(e));
+        }
+    }
+
+    private Optional<Path> passphraseFile() {
+        return passphraseFile(configuration.get(), secrets);
+    }
+
+    private static Optional<Path> passphraseFile(Configuration configuration, SecretFile secrets) {
+        return configuration.pushedKeys().passphraseFile().or(() -> secrets.credential(CREDENTIAL));
+    }
+
+    private static Path file(Configuration configuration, ConsensusPublicKey key, String suffix) {
+        return directory(configuration).resolve(ConsensusAddress.of(key).hex() + suffix);
+    }
+}
