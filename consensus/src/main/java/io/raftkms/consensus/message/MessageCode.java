@@ -253,6 +253,18 @@ public enum MessageCode {
                     + " Nothing was written.",
             "Copy the present share files of as many members as the threshold."),
     // Shares in a running cluster
+    KEY_NOT_STORED(
+            1230,
+            ExitCode.KEY,
+            "Key not stored on every member",
+            "A member that should get a key or a share is unreachable, or refuses it. The other members keep what they have stored.",
+            "Fix what the message names, and repeat the command."),
+    KEY_PUSH_NOT_CONFIRMED(
+            1231,
+            ExitCode.KEY,
+            "Receivers of a key not confirmed",
+            "A key is sent only to members that the operator has confirmed. Nothing was sent.",
+            "Compare the fingerprints with those that `raftkms cert show` prints on each member, and confirm them. In a script, give --yes."),
     SHARES_MIXED(
             1221,
             ExitCode.KEY,

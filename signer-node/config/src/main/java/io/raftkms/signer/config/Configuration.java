@@ -50,6 +50,7 @@ public record Configuration(
         LogSettings log,
         AuditSettings audit,
         DiskSettings disk,
+        PushedKeySettings pushedKeys,
         List<ChainSettings> chains,
         List<ValidatorSettings> validators,
         List<KeySettings> keys) {
@@ -64,6 +65,8 @@ public record Configuration(
     static final Key<LogSettings> LOG = Key.table("log", LogSettings.TABLE, LogSettings::read);
     static final Key<AuditSettings> AUDIT = Key.table("audit", AuditSettings.TABLE, AuditSettings::read);
     static final Key<DiskSettings> DISK = Key.table("disk", DiskSettings.TABLE, DiskSettings::read);
+    static final Key<PushedKeySettings> PUSHED_KEYS =
+            Key.table("pushed_keys", PushedKeySettings.TABLE, PushedKeySettings::read);
     static final Key<List<Entry<ChainSettings>>> CHAIN =
             Key.unset("chain", ValueTypes.tables(ChainSettings.TABLE, ChainSettings::read), "none", "Chains.");
     static final Key<List<Entry<ValidatorSettings>>> VALIDATOR = Key.unset(
@@ -73,7 +76,7 @@ public record Configuration(
             "Validator nodes.");
     static final Key<List<Entry<KeySettings>>> PROVIDERS = Key.table("providers", Providers.TABLE, Providers::read);
     static final Table TABLE = new Table(
-            "the file", "", List.of(CLUSTER, TLS, HTTP, ADMIN, LOG, DISK, AUDIT, CHAIN, VALIDATOR, PROVIDERS));
+            "the file", "", List.of(CLUSTER, TLS, HTTP, ADMIN, LOG, DISK, AUDIT, CHAIN, VALIDATOR, PROVIDERS, PUSHED_KEYS));
 
     public Configuration {
         chains = List.copyOf(chains);
@@ -146,12 +149,12 @@ public record Configuration(
 
     /** The same without what a listener or a witness does not use: chains, validator nodes and keys. */
     public Configuration withoutSigning() {
-        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, List.of(), List.of(), List.of());
+        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, pushedKeys, List.of(), List.of(), List.of());
     }
 
     /** The same with other chains and validator nodes. */
     public Configuration withChains(List<ChainSettings> others, List<ValidatorSettings> nodes) {
-        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, others, nodes, keys);
+        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, pushedKeys, others, nodes, keys);
     }
 
     /**
@@ -166,7 +169,7 @@ public record Configuration(
                         settings.members())
                 .map(settings::with)
                 .orElse(settings));
-        return new Configuration(file, newest, tls, http, admin, log, audit, disk, chains, validators, keys);
+        return new Configuration(file, newest, tls, http, admin, log, audit, disk, pushedKeys, chains, validators, keys);
     }
 
     public LinkMode links() {
@@ -239,6 +242,7 @@ public record Configuration(
                 file.value(LOG),
                 file.value(AUDIT),
                 file.value(DISK),
+                file.value(PUSHED_KEYS),
                 consistency.chains.stream().map(Entry::value).toList(),
                 consistency.validators(),
                 consistency.keys.stream().map(Entry::value).toList()));

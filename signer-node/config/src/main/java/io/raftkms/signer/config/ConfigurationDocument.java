@@ -19,6 +19,7 @@ public final class ConfigurationDocument {
                             ValidatorSettings.TABLE),
                     Providers.ALL,
                     List.of(
+                            PushedKeySettings.TABLE,
                             TlsSettings.TABLE,
                             HttpSettings.TABLE,
                             AdminSettings.TABLE,

@@ -27,6 +27,7 @@ import org.tomlj.TomlTable;
  */
 public final class ConfigurationListing {
     private static final List<Table> SINGLE = List.of(
+            PushedKeySettings.TABLE,
             TlsSettings.TABLE,
             HttpSettings.TABLE,
             AdminSettings.TABLE,

@@ -16,7 +16,7 @@ import java.util.function.Function;
  */
 public final class ReloadRules {
     private static final Set<Table> WHOLE_TABLES =
-            Set.of(ChainSettings.TABLE, KeyFormatTable.TABLE, ValidatorSettings.TABLE);
+            Set.of(ChainSettings.TABLE, KeyFormatTable.TABLE, ValidatorSettings.TABLE, PushedKeySettings.TABLE);
     private static final Set<Key<?>> SINGLE_KEYS =
             Set.of(ClusterSettings.LINKS, ClusterSettings.ClusterMemberTable.SITE, LogSettings.LEVEL);
 

@@ -89,7 +89,7 @@ class SoftsignCommandTest {
     }
 
     @Test
-    void secp256k1KeyCannotBeEncrypted() throws Exception {
+    void secp256k1KeyIsEncryptedAndComesBackUnchanged() throws Exception {
         Path file = dir.resolve("new.json");
         Path out = dir.resolve("encrypted.key");
         run("keygen", "--algorithm", "secp256k1", file.toString());

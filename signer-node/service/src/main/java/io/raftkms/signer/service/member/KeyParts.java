@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.DeviceNotes;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param unlocked encrypted keys that need no passphrase again
  * @param withoutPrompt opens keys, and asks nobody for a passphrase
  */
-record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt) {
+record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt, PushedKeys pushed) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyParts.class);
 
     /** Opens every key, and may ask for a passphrase. Nothing has been sent to another member yet. */
@@ -48,6 +49,7 @@ record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStore
                     .ifPresent(chain -> LOG.info(
                             "key of chain {}: {}", chain.id(), chain.keyFormat().text(key.publicKey())));
         }
-        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)));
+        PushedKeys pushed = new PushedKeys(() -> keys.current().configuration(), secrets, startup.random());
+        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)), pushed);
     }
 }
