@@ -75,6 +75,12 @@ public record ChainSettings(
             false,
             "Whether a commit with a signature that this cluster did not make pauses the key on all members, until"
                     + " `raftkms resume`. Needs `rpc`.");
+    static final Key<Boolean> IN_CLUSTER = Key.optional(
+            "in_cluster",
+            ValueTypes.bool(),
+            false,
+            "Set it if the cluster defines this chain, and this file only adds a `[[validator]]` with a unix socket or"
+                    + " its own `secret_key`. The chain then needs no key under `[providers]`.");
     static final Key<Boolean> SIGN_EXTENSIONS =
             Key.unused("sign_extensions", ValueTypes.bool(), "Extensions are signed whenever the node asks for it.");
     static final Key<Path> STATE_FILE = Key.unset(
@@ -102,6 +108,7 @@ public record ChainSettings(
                     GUESS_VOTES,
                     RPC,
                     STOP_ON_FOREIGN_SIGNATURE,
+                    IN_CLUSTER,
                     SIGN_EXTENSIONS,
                     STATE_FILE,
                     STATE_HOOK));

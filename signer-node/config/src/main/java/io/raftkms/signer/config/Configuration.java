@@ -115,7 +115,7 @@ public record Configuration(
                 .toList();
     }
 
-    /** The key that signs for a validator node. A valid configuration has exactly one. */
+    /** The key that signs for a validator node. It has exactly one, unless the cluster defines its chain. */
     public KeySettings keyOf(ValidatorSettings validator) {
         return keysOf(validator.chainId()).stream()
                 .filter(key ->
@@ -374,10 +374,14 @@ public record Configuration(
             List<String> known =
                     chains.stream().map(chain -> chain.value().id()).toList();
             if (allChains && !known.contains(chainId)) {
+                String suggestion = Suggestion.sentence(chainId, known);
+                if (suggestion.isEmpty() && key.equals(KeyUse.CHAIN_IDS)) {
+                    suggestion = "; if the cluster defines the chain, remove it from chain_ids";
+                }
                 section.problem(
                         key,
                         CONFIGURATION_UNKNOWN_CHAIN,
-                        "no [[chain]] has the id " + ValueTypes.quoted(chainId) + Suggestion.sentence(chainId, known));
+                        "no [[chain]] has the id " + ValueTypes.quoted(chainId) + suggestion);
             }
             return known.contains(chainId);
         }
@@ -392,7 +396,7 @@ public record Configuration(
                     .toList();
             String listed = String.join(", ", candidates);
             Optional<String> named = name(validator);
-            if (candidates.isEmpty() && !allKeys) {
+            if (candidates.isEmpty() && (!allKeys || isInCluster(chainId))) {
                 return Optional.empty();
             }
             if (candidates.isEmpty()) {
@@ -422,6 +426,12 @@ public record Configuration(
                 return Optional.of(named.orElse(candidates.get(0)));
             }
             return Optional.empty();
+        }
+
+        private boolean isInCluster(String chainId) {
+            return chains.stream()
+                    .filter(chain -> chain.value().id().equals(chainId))
+                    .anyMatch(chain -> chain.section().value(ChainSettings.IN_CLUSTER));
         }
 
         private void reportNotShared(Entry<ValidatorSettings> validator, String key, Map<KeyOnChain, Spot> used) {

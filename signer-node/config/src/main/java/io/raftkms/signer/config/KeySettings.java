@@ -26,7 +26,7 @@ public sealed interface KeySettings {
     /** The name by which {@code key} in {@code [[validator]]} chooses it; no two keys have the same. */
     String name();
 
-    /** The chains on which the key signs. */
+    /** The chains of the file on which the key signs; empty if it is only for chains that the cluster defines. */
     List<String> chainIds();
 
     /** {@code [providers]}, as in tmkms.toml. */
@@ -104,10 +104,12 @@ public sealed interface KeySettings {
      * @param publicKey the public key that the device must have
      */
     record KeyUse(String name, List<String> chainIds, Optional<ConsensusPublicKey> publicKey) {
-        static final Key<List<String>> CHAIN_IDS = Key.required(
+        static final Key<List<String>> CHAIN_IDS = Key.optional(
                 "chain_ids",
-                ValueTypes.listOf(ChainSettings.CHAIN_ID, 1, 1000),
-                "Chains that the key signs on; each has a `[[chain]]`.");
+                ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
+                List.of(),
+                "Chains of this file that the key signs on; each has a `[[chain]]`. A chain that the cluster defines"
+                        + " finds its key by the public key, and need not be listed.");
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),

@@ -123,6 +123,11 @@ public record ValidatorSettings(
                 identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
             }
         }
+        return link(identity, mode, rawBytes);
+    }
+
+    /** The link to this node, with an identity key that was read before; a unix socket needs none. */
+    public LinkSettings link(Optional<IdentityKey> identity, LinkMode mode, boolean rawBytes) {
         return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes);
     }
 

@@ -1,5 +1,7 @@
 package io.raftkms.signer.devices;
 
+import java.util.HashMap;
+import java.util.function.Predicate;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -21,10 +23,11 @@ import java.util.stream.Collectors;
  * that case a validator node's {@code key = "NAME"} selects one. Every key from this ring verifies its own signatures.
  */
 public final class KeyRing implements AutoCloseable {
-    private record Place(String chainId, String name, VerifiedKey key) {}
+    private record Place(String name, VerifiedKey key) {}
 
     private final Map<ConsensusPublicKey, VerifiedKey> keys = new LinkedHashMap<>();
-    private final List<Place> places = new ArrayList<>();
+    private final Map<String, List<Place>> places = new HashMap<>();
+    private final List<KeyFaultException> unopened = new ArrayList<>();
 
     private KeyRing() {}
 
@@ -35,10 +38,26 @@ public final class KeyRing implements AutoCloseable {
      *     that were opened before are closed
      */
     public static KeyRing load(List<KeySettings> all, KeyStores store) throws KeyFaultException {
+        return load(all, store, settings -> false);
+    }
+
+    /** @param dispensable the keys whose faults are only listed in {@link #unopened} */
+    public static KeyRing load(List<KeySettings> all, KeyStores store, Predicate<KeySettings> dispensable)
+            throws KeyFaultException {
         KeyRing ring = new KeyRing();
         try {
             for (KeySettings settings : all) {
-                ring.add(settings, store.open(settings));
+                ConsensusKey opened;
+                try {
+                    opened = store.open(settings);
+                } catch (KeyFaultException e) {
+                    if (!dispensable.test(settings)) {
+                        throw e;
+                    }
+                    ring.unopened.add(e);
+                    continue;
+                }
+                ring.add(settings, opened);
             }
             return ring;
         } catch (KeyFaultException | RuntimeException e) {
@@ -64,13 +83,13 @@ public final class KeyRing implements AutoCloseable {
         }
         for (String chainId : settings.chainIds()) {
             requireNew(chainId, settings.name(), publicKey);
-            places.add(new Place(chainId, settings.name(), key));
+            places.computeIfAbsent(chainId, id -> new ArrayList<>()).add(new Place(settings.name(), key));
         }
     }
 
     private void requireNew(String chainId, String name, ConsensusPublicKey publicKey) throws KeyFaultException {
-        for (Place place : places) {
-            if (place.chainId.equals(chainId) && place.key.publicKey().equals(publicKey)) {
+        for (Place place : placesOf(chainId)) {
+            if (place.key.publicKey().equals(publicKey)) {
                 throw new KeyFaultException(
                         MessageCode.CONFIGURATION_CONFLICT,
                         "chain " + chainId + " has the key of address " + ConsensusAddress.of(publicKey) + " twice: in "
@@ -81,6 +100,16 @@ public final class KeyRing implements AutoCloseable {
 
     public Collection<VerifiedKey> keys() {
         return List.copyOf(keys.values());
+    }
+
+    /** Why dispensable keys are missing. */
+    public List<KeyFaultException> unopened() {
+        return List.copyOf(unopened);
+    }
+
+    /** The key with this public key, whichever chains its provider names. */
+    public Optional<VerifiedKey> withPublicKey(ConsensusPublicKey publicKey) {
+        return Optional.ofNullable(keys.get(publicKey));
     }
 
     /** The keys of a chain, in the order of the configuration; empty if the chain has none. */
@@ -137,7 +166,7 @@ public final class KeyRing implements AutoCloseable {
     }
 
     private List<Place> placesOf(String chainId) {
-        return places.stream().filter(place -> place.chainId.equals(chainId)).toList();
+        return places.getOrDefault(chainId, List.of());
     }
 
     private static String names(List<Place> found) {

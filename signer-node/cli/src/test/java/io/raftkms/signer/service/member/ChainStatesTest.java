@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.signer.service.api.ChainDefinition;
 import static io.raftkms.signer.service.member.StatusScene.BLOCK;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
@@ -117,6 +119,22 @@ class ChainStatesTest {
                         .cause())
                 .isEqualTo("no member or relay has a link to a node of chain-2");
         assertThat(scene.report("a").verdict().signing()).isFalse();
+    }
+
+    @Test
+    @Produces(ChainState.PREPARED)
+    void preparedChainLeavesTheClusterReady() throws Exception {
+        single().signing();
+        scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        String key = scene.key().key().publicKey().hex();
+
+        scene.define(new ChainDefinition(
+                "chain-2", key, null, List.of(), List.of(), List.of(), null, false, false, false, false, false));
+
+        assertThat(scene.line("chain-2", ChainState.PREPARED, chain -> true).next())
+                .startsWith("raftkms chain take-over chain-2 -c ");
+        assertThat(scene.status("").out()).startsWith("READY");
+        assertThat(scene.http("/readyz")).startsWith("200");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -263,8 +264,8 @@ class MemberReloadTest {
     void listenerTakesNeitherKeysNorLinksFromAFileThatNamesThem() throws Exception {
         SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
 
-        MemberKeys.Loaded loaded = MemberKeys.Loaded.of(
-                configuration, true, secrets, new KeyStores(new SoftsignKeyFile(secrets), secrets, DeviceNotes.NONE));
+        LoadedChains loaded = new ChainLoader(true, secrets, new SecureRandom())
+                .first(configuration, new TreeMap<>(), new KeyStores(new SoftsignKeyFile(secrets), secrets, DeviceNotes.NONE));
 
         assertThat(loaded.ids()).isEmpty();
         assertThat(loaded.plan().settings()).isEmpty();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.api.ChainDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -194,6 +195,10 @@ final class StatusScene implements AutoCloseable {
     Answer commit(Command command) throws Exception {
         Submission outcome = leader().member().submit(command).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
         return ((Submission.Applied) outcome).answer();
+    }
+
+    void define(ChainDefinition chain) {
+        leader().definitions().changeChain(chain.id(), before -> chain);
     }
 
     /** Starts the relay of {@code cluster init --relay}, or starts it again. */

@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.Configuration;
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param unlocked encrypted keys that need no passphrase again
  * @param withoutPrompt opens keys, and asks nobody for a passphrase
  */
-record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt, PushedKeys pushed) {
+record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt, PushedKeys pushed, ChainLoader loader) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyParts.class);
 
     /** Opens every key, and may ask for a passphrase. Nothing has been sent to another member yet. */
@@ -36,20 +39,18 @@ record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStore
                 DeviceNotes.of(configuration.dataDirectory()),
                 unlocked.sharesOrElse(passphrases));
 
-        MemberKeys.Loaded loaded = MemberKeys.Loaded.of(
+        ChainLoader loader = new ChainLoader(configuration.isKeyless(), secrets, startup.random());
+        LoadedChains loaded = loader.first(
                 configuration,
-                configuration.isKeyless(),
-                secrets,
+                AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory())).chains(),
                 storesWith.apply(Passphrases.storedOrTyped(secrets)));
         MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics()));
-        loaded.reused().forEach(ReusedKey::warn);
+        loaded.file().reused().forEach(ReusedKey::warn);
         for (KeyId key : keys.ids()) {
-            configuration
-                    .chain(key.chainId())
-                    .ifPresent(chain -> LOG.info(
-                            "key of chain {}: {}", chain.id(), chain.keyFormat().text(key.publicKey())));
+            ChainSettings chain = loaded.chainsById().get(key.chainId());
+            LOG.info("key of chain {}: {}", chain.id(), chain.keyFormat().text(key.publicKey()));
         }
         PushedKeys pushed = new PushedKeys(() -> keys.current().configuration(), secrets, startup.random());
-        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)), pushed);
+        return new KeyParts(keys, secrets, unlocked, storesWith.apply(Passphrases.stored(secrets)), pushed, loader);
     }
 }

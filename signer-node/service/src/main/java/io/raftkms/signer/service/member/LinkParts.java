@@ -61,7 +61,7 @@ record LinkParts(
                 chain -> mayBeEnrolled(member, chain) && member.group().voters().size() > 1);
         ValidatorLinks links = startup.open()
                 .add(new ValidatorLinks(
-                        keys.current().plan().settings(), collaborators, startup.random(), member.silence()));
+                        keys.links(), collaborators, startup.random(), member.silence()));
 
         ExecutorService blocking = startup.open()
                 .addThreads(Executors.newFixedThreadPool(BLOCKING_THREADS, DaemonThreads.named("admin-work")));

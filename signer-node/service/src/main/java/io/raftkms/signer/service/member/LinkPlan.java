@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import java.util.stream.Collectors;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.ChainSettings;
@@ -36,14 +37,15 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
         IdentityKeyFile identities = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
         List<LinkSettings> settings = new ArrayList<>();
         Map<LinkId, ConsensusPublicKey> publicKeys = new LinkedHashMap<>();
+        Set<String> withRawBytes = configuration.chains().stream()
+                .filter(ChainSettings::rawBytes)
+                .map(ChainSettings::id)
+                .collect(Collectors.toSet());
         for (ValidatorSettings validator : configuration.validators()) {
             LinkSettings link = validator.link(
                     identities,
                     configuration.links(),
-                    configuration
-                            .chain(validator.chainId())
-                            .map(ChainSettings::rawBytes)
-                            .orElse(false));
+withRawBytes.contains(validator.chainId()));
             settings.add(link);
             VerifiedKey key = validator.key().isPresent()
                     ? keys.named(validator.chainId(), validator.key().get())

@@ -65,7 +65,8 @@ final class LocalFacts {
                         parts.keys().ids(),
                         this::enrollingCommand,
                         parts.chains().commits().observations(),
-                        parts.cluster().shares().status().unacceptedLowerings()));
+                        parts.cluster().shares().status().unacceptedLowerings(),
+                        parts.keys().current().facts()));
     }
 
     /** The command that enrols a key, ready to be pasted. */

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
@@ -130,7 +131,7 @@ final class MemberGauges {
     /**
      * What this member has applied. For each configured key: whether it is enrolled, paused or sealed, and the height of
      * its mark; they are 0 for keys that are not enrolled. For each chain with an enrolled key: the last reserved
-     * position.
+     * position. The key of a prepared chain has no series, so that it raises no alert.
      *
      * @param keys keys of this member's configuration; a reload changes them
      */
@@ -142,9 +143,13 @@ final class MemberGauges {
                 MetricFamily.KEY_SEALED, state -> state.sealed() ? 1 : 0,
                 MetricFamily.KEY_HEIGHT, state -> state.mark().height());
         ofKey.forEach((family, value) -> metrics.gauges(family, readings -> {
+            LedgerState ledger = member.ledger();
             for (KeyId key : keys.get()) {
+                if (DefinedChain.isPrepared(ledger, key)) {
+                    continue;
+                }
                 readings.add(
-                        member.ledger().key(key).map(value::applyAsLong).orElse(0L),
+                        ledger.key(key).map(value::applyAsLong).orElse(0L),
                         key.chainId(),
                         ConsensusAddress.of(key.publicKey()).hex());
             }

@@ -1,5 +1,12 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.signing.link.LinkSettings;
+import com.google.protobuf.ByteString;
+import io.raftkms.signer.service.api.ChainDefinition;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Stream;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
@@ -31,148 +38,89 @@ import org.slf4j.LoggerFactory;
 /**
  * The keys with which a member signs and the plan of its links, which are always replaced together. A caller gets
  * either the old set or the new one, never a mixture. A signature that has begun ends with the key that it began with,
- * since an old set is wiped only when no caller can still wait for it.
+ * since an old key is wiped only when no caller can still wait for it.
  */
 public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberKeys.class);
-    private static final Duration SELF_TEST = Duration.ofSeconds(2);
     /** Longer than any request can wait. */
     private static final Duration LONGEST_REQUEST = Duration.ofSeconds(10);
 
-    /**
-     * What was loaded from one configuration.
-     *
-     * @param byId each key on each of its chains; one that signs on several chains is the same object on all of them
-     * @param reused consensus keys that are also the identity of links
-     * @param configuration without keys and links on a listener or witness
-     */
-    record Loaded(
-            KeyRing ring,
-            Map<KeyId, VerifiedKey> byId,
-            LinkPlan plan,
-            List<ReusedKey> reused,
-            Configuration configuration)
-            implements AutoCloseable {
-        /**
-         * @param keyless whether the running member is a listener or a witness; these have neither keys nor links,
-         *     whatever the file says
-         * @param stores opens the consensus keys
-         * @throws KeyFaultException if a key cannot be used; nothing is left open then
-         */
-        static Loaded of(Configuration configuration, boolean keyless, SecretFile secrets, KeyStores stores)
-                throws KeyFaultException {
-            if (keyless
-                    && !(configuration.keys().isEmpty()
-                            && configuration.validators().isEmpty())) {
-                LOG.warn(
-                        "this member is a {} without keys or links: ignoring [[validator]] and [providers]",
-                        configuration.isWitness() ? "witness" : "listener");
-            }
-            Configuration used = keyless ? configuration.withoutSigning() : configuration;
-            KeyRing ring = KeyRing.load(used.keys(), stores);
-            try {
-                Map<KeyId, VerifiedKey> byId = new LinkedHashMap<>();
-                for (ChainSettings chain : used.chains()) {
-                    for (VerifiedKey key : ring.keysOf(chain.id())) {
-                        byId.put(new KeyId(chain.id(), key.publicKey()), key);
-                    }
-                }
-                return new Loaded(
-                        ring,
-                        Collections.unmodifiableMap(byId),
-                        LinkPlan.of(used, ring),
-                        ReusedKey.in(used, secrets, stores.files()),
-                        used);
-            } catch (KeyFaultException | RuntimeException failed) {
-                ring.close();
-                throw failed;
-            }
-        }
-
-        List<ChainSettings> chains() {
-            return configuration.chains();
-        }
-
-        List<KeyId> ids() {
-            return List.copyOf(byId.keySet());
-        }
-
-        ShownKeys.Offer offer() {
-            return new ShownKeys.Offer(plan, byId.keySet());
-        }
-
-        /** Lets every key sign a meaningless text, all at the same time; returns the causes of those that failed. */
-        Map<KeyId, String> selfTest() {
-            Map<VerifiedKey, CompletableFuture<VerifiedKey.Report>> tests = new LinkedHashMap<>();
-            byId.values().forEach(one -> tests.computeIfAbsent(one, key -> key.selfTest(SELF_TEST)));
-            Map<KeyId, String> failed = new LinkedHashMap<>();
-            byId.forEach((key, one) -> {
-                VerifiedKey.Report report = tests.get(one).join();
-                if (report.condition() != KeyCondition.USABLE) {
-                    failed.put(key, report.cause());
-                }
-            });
-            return failed;
-        }
-
-        @Override
-        public void close() {
-            ring.close();
-        }
-    }
-
-    private final List<Loaded> open = new ArrayList<>();
+    private final Set<VerifiedKey> open = new HashSet<>();
     private final PhaseTimes times;
-    private volatile Loaded current;
-    private volatile Cosigning cosigning = Cosigning.NONE;
+    private volatile LoadedChains current;
+    private Cosigning cosigning = Cosigning.NONE;
 
     /** @param times receives how long the keys take */
-    MemberKeys(Loaded first, PhaseTimes times) {
+    MemberKeys(LoadedChains first, PhaseTimes times) {
         this.times = times;
-        use(first);
+        prepare(first);
+        current = first;
     }
 
-    /** Shares are read before the member has joined its cluster. From now on they sign, also those of a later reload. */
-    void cosignWith(Cosigning otherMembers) {
+    /** Shares are read before the member has joined its cluster. From now on they sign, also those that come later. */
+    synchronized void cosignWith(Cosigning otherMembers) {
         cosigning = otherMembers;
-        current.ring().keys().forEach(key -> key.cosignWith(otherMembers));
+        open.forEach(key -> key.cosignWith(otherMembers));
     }
 
     /**
-     * Opens the keys of a changed configuration. They can sign at once, so that they can be tested before {@link #replace}.
+     * Lets the new keys of a change sign, so that they can be tested. {@link #replace} or {@link #discard} must follow.
      *
-     * @throws KeyFaultException as {@link Loaded#of}
+     * @return the new keys
      */
-    Loaded loadNext(Configuration next, boolean keyless, SecretFile secrets, KeyStores stores)
-            throws KeyFaultException {
-        Loaded loaded = Loaded.of(next, keyless, secrets, stores);
-        loaded.ring().keys().forEach(key -> key.cosignWith(cosigning));
-        return loaded;
+    synchronized List<VerifiedKey> prepare(LoadedChains next) {
+        List<VerifiedKey> opened =
+                next.openKeys().stream().filter(key -> !open.contains(key)).toList();
+        for (VerifiedKey key : opened) {
+            open.add(key);
+            key.cosignWith(cosigning);
+            key.measuredBy(times);
+        }
+        return opened;
     }
 
-    private synchronized void use(Loaded next) {
-        next.ring().keys().forEach(key -> key.measuredBy(times));
-        open.add(next);
+    /** @param scheduler wipes the keys that are no longer used, later */
+    void replace(LoadedChains next, ScheduledExecutorService scheduler) {
+        Set<VerifiedKey> unused = current.openKeys();
+        unused.removeAll(next.openKeys());
         current = next;
-    }
-
-    /** @param scheduler wipes the previous keys later */
-    void replace(Loaded next, ScheduledExecutorService scheduler) {
-        Loaded before = current;
-        use(next);
-        scheduler.schedule(() -> wipe(before), LONGEST_REQUEST.toMillis(), TimeUnit.MILLISECONDS);
-    }
-
-    private synchronized void wipe(Loaded replaced) {
-        if (open.remove(replaced)) {
-            replaced.close();
+        if (!unused.isEmpty()) {
+            scheduler.schedule(() -> wipe(unused), LONGEST_REQUEST.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    Loaded current() {
+    /** Wipes the new keys of a change that was refused. */
+    void discard(LoadedChains refused) {
+        Set<VerifiedKey> unused = refused.openKeys();
+        unused.removeAll(current.openKeys());
+        wipe(unused);
+    }
+
+    private synchronized void wipe(Set<VerifiedKey> unused) {
+        for (VerifiedKey key : unused) {
+            if (open.remove(key)) {
+                key.close();
+            }
+        }
+    }
+
+    LoadedChains current() {
         return current;
     }
 
+    List<LinkSettings> links() {
+        return current.plan().settings();
+    }
+
+    ShownKeys.Offer offer() {
+        return current.offer();
+    }
+
+    /** The definitions that these keys and links follow, by chain id; also removed ones. */
+    SortedMap<String, ChainDefinition> definitions() {
+        return current.definitions();
+    }
+
+    /** The keys that this member has, also those of prepared chains. */
     List<KeyId> ids() {
         return current.ids();
     }
@@ -191,17 +139,28 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     }
 
     @Override
+    public Optional<VerifiedKey> withPublicKey(ByteString publicKey) {
+        return Optional.ofNullable(current.byPublicKey().get(publicKey));
+    }
+
+    @Override
     public boolean allowsRawBytes(String chainId) {
-        return chains().stream()
-                .anyMatch(chain -> chain.rawBytes() && chain.id().equals(chainId));
+        ChainSettings chain = current.chainsById().get(chainId);
+        return chain != null && chain.rawBytes();
     }
 
     /** Whether votes on a chain may be reserved before they are asked for. Nobody gives a share for a guess. */
     @Override
     public boolean guessesVotes(String chainId) {
-        return chains().stream()
-                        .anyMatch(chain -> chain.guessVotes() && chain.id().equals(chainId))
-                && current.ring().keysOf(chainId).stream()
+        LoadedChains now = current;
+        ChainSettings chain = now.chainsById().get(chainId);
+        if (chain == null || !chain.guessVotes()) {
+            return false;
+        }
+        LoadedChains.DefinedKey defined = now.definedKeys().get(chainId);
+        return defined != null
+                ? defined.key().filter(key -> key.share().isEmpty()).isPresent()
+                : now.file().ring().keysOf(chainId).stream()
                         .allMatch(key -> key.share().isEmpty());
     }
 
@@ -211,10 +170,13 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
                 .toList();
     }
 
-    /** One sentence for each key that does not sign now. */
+    /** One sentence for each provider that could not be opened, and for each key that does not sign now. */
     List<String> warnings() {
-        return current.byId().entrySet().stream()
-                .flatMap(entry -> KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream())
+        LoadedChains now = current;
+        return Stream.concat(
+                        now.file().ring().unopened().stream().map(ChainLoader::sentence),
+                        now.byId().entrySet().stream()
+                                .flatMap(entry -> KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream()))
                 .toList();
     }
 
@@ -225,6 +187,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        open.forEach(Loaded::close);
+        open.forEach(VerifiedKey::close);
+        open.clear();
     }
 }

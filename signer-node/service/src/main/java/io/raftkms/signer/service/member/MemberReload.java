@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.config.ValidatorSettings;
+import java.util.stream.Stream;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
@@ -44,34 +46,33 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies changed files while the member runs. First it reads and tests everything: the configuration, a signature with
- * each key, connection keys, TLS files. If there is one fault, nothing changes. Then it makes the changes in an order
- * in which every request finds a key: links that are removed or changed end after their outstanding answer, then keys
- * and plan are replaced, then new links start. The double-sign rule and the ledger are not affected.
+ * each key, connection keys, TLS files. If there is one fault, nothing changes. Then {@link ChainUpdates} makes the
+ * changes. The chains that the cluster defines stay. The double-sign rule and the ledger are not affected.
  */
 final class MemberReload {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReload.class);
-    private static final long LINKS_END_SECONDS = 8;
 
     private final Configuration started;
     private final SecretFile secrets;
-    private final OpenKeys openKeys;
+    private final ChainLoader loader;
+    private final ChainUpdates updates;
     private final KeyStores stores;
     private final MemberKeys keys;
     private final ValidatorLinks links;
     private final MemberCertificates certificates;
     private final SiteDrills drills;
     private final Consumer<LogSettings> logLevel;
-    private final ScheduledExecutorService scheduler;
     private LogLevel level;
 
     /**
      * @param started the configuration with which the member started
      * @param logLevel applies a new log level
      */
-    MemberReload(Configuration started, KeyParts loaded, MemberParts parts, Consumer<LogSettings> logLevel) {
+    MemberReload(Configuration started, KeyParts loaded, MemberParts parts, ChainUpdates updates, Consumer<LogSettings> logLevel) {
         this.started = started;
         this.secrets = loaded.secrets();
-        this.openKeys = loaded.unlocked();
+        this.loader = loaded.loader();
+        this.updates = updates;
         this.stores = loaded.withoutPrompt();
         this.level = started.log().level();
         this.keys = loaded.keys();
@@ -79,16 +80,11 @@ final class MemberReload {
         this.certificates = parts.cluster().member().certificates();
         this.drills = parts.links().drills();
         this.logLevel = logLevel;
-        this.scheduler = parts.cluster().ticks();
     }
 
     /** @throws CommandException with every reason why the new files cannot be used; nothing has changed then */
-    synchronized ReloadReport reload() {
-        try {
-            return apply(configuration());
-        } finally {
-            openKeys.keepOnly(keys.ids().stream().map(KeyId::publicKey).toList());
-        }
+    ReloadReport reload() {
+        return updates.exclusively(() -> apply(configuration()));
     }
 
     private Configuration configuration() {
@@ -103,10 +99,10 @@ final class MemberReload {
     private ReloadReport apply(Configuration next) {
         List<Failure> faults = new ArrayList<>();
         List<String> changed = new ArrayList<>();
-        Optional<MemberKeys.Loaded> loaded = loaded(next, faults, changed);
+        Optional<LoadedChains> loaded = loaded(next, faults, changed);
         Optional<Runnable> tls = tls(faults);
         if (!faults.isEmpty()) {
-            loaded.ifPresent(MemberKeys.Loaded::close);
+            loaded.ifPresent(keys::discard);
             throw refused(faults);
         }
         exchange(loaded.orElseThrow(), changed);
@@ -131,11 +127,12 @@ final class MemberReload {
         return new ReloadReport(List.copyOf(changed), needsRestart);
     }
 
-    private Optional<MemberKeys.Loaded> loaded(Configuration next, List<Failure> faults, List<String> changed) {
+    private Optional<LoadedChains> loaded(Configuration next, List<Failure> faults, List<String> changed) {
         try {
-            MemberKeys.Loaded loaded = keys.loadNext(next, started.isKeyless(), secrets, stores);
-            refuseNewlyFailing(loaded.selfTest(), faults, changed);
-            refuseNewlyReused(loaded.reused(), faults);
+            LoadedChains loaded = loader.reloaded(keys.current(), next, stores);
+            keys.prepare(loaded);
+            refuseNewlyFailing(loaded, faults, changed);
+            refuseNewlyReused(loaded.file().reused(), faults);
             return Optional.of(loaded);
         } catch (KeyFaultException e) {
             faults.add(e.failure());
@@ -147,12 +144,15 @@ final class MemberReload {
      * Refuses a key that fails its self-test: it would cost this member its leadership. One that does not sign now
      * either is kept, since a device that is away must not block every other change, such as a new certificate.
      */
-    private void refuseNewlyFailing(Map<KeyId, String> failed, List<Failure> faults, List<String> changed) {
+    private void refuseNewlyFailing(LoadedChains next, List<Failure> faults, List<String> changed) {
+        Map<KeyId, String> failed = next.selfTest();
         Set<KeyId> before =
                 failed.isEmpty() ? Set.of() : keys.current().selfTest().keySet();
         failed.forEach((key, cause) -> {
             if (before.contains(key)) {
                 changed.add("the key of chain " + key.chainId() + ", which still does not sign: " + cause);
+            } else if (mayWait(key, next)) {
+                changed.add("the key of chain " + key.chainId() + ", which does not sign yet: " + cause);
             } else {
                 faults.add(Failure.of(
                         MessageCode.KEY_UNUSABLE, "the key of chain " + key.chainId() + " does not sign: " + cause));
@@ -161,12 +161,26 @@ final class MemberReload {
     }
 
     /**
+     * Whether a new key may be taken although it does not sign. A share signs only after other members have taken
+     * theirs, so one member must be the first. A defined chain never fails a reload, unless the reload would take a
+     * working key from it.
+     */
+    private boolean mayWait(KeyId key, LoadedChains next) {
+        boolean replacesNone = keys.ids().stream()
+                .filter(old -> old.chainId().equals(key.chainId()))
+                .allMatch(old -> !old.equals(key) && next.byId().containsKey(old));
+        return replacesNone
+                && (next.byId().get(key).share().isPresent()
+                        || next.definitions().containsKey(key.chainId()));
+    }
+
+    /**
      * Refuses a key that is newly used for two purposes. One that the member uses like this already only causes a
      * warning, since refusing it would block every other change.
      */
     private void refuseNewlyReused(List<ReusedKey> next, List<Failure> faults) {
         List<Optional<ConsensusPublicKey>> before =
-                keys.current().reused().stream().map(ReusedKey::publicKey).toList();
+                keys.current().file().reused().stream().map(ReusedKey::publicKey).toList();
         for (ReusedKey key : next) {
             if (before.contains(key.publicKey())) {
                 key.warn();
@@ -189,13 +203,11 @@ final class MemberReload {
         }
     }
 
-    private void exchange(MemberKeys.Loaded next, List<String> changed) {
-        MemberKeys.Loaded before = keys.current();
-        Set<LinkId> gone = before.plan().differing(next.plan());
-        List<LinkSettings> fresh = next.plan().only(next.plan().differing(before.plan()));
-        awaitEnd(gone);
-        keys.replace(next, scheduler);
-        links.begin(fresh);
+    private void exchange(LoadedChains next, List<String> changed) {
+        LoadedChains before = keys.current();
+        ChainUpdates.Exchanged exchanged = updates.exchange(next);
+        Set<LinkId> gone = exchanged.gone();
+        List<LinkSettings> fresh = exchanged.fresh();
 
         Set<LinkId> ended = new LinkedHashSet<>(gone);
         for (LinkSettings link : fresh) {
@@ -206,8 +218,7 @@ final class MemberReload {
         if (!before.byId().keySet().equals(next.byId().keySet())) {
             changed.add("keys: " + next.ids().size() + " in all");
         }
-        Map<String, ChainSettings> chains = before.chains().stream()
-                .collect(Collectors.toMap(ChainSettings::id, Function.identity(), (first, second) -> first));
+        Map<String, ChainSettings> chains = before.chainsById();
         next.chains().stream()
                 .filter(chain -> !chain.commits()
                         .equals(Optional.ofNullable(chains.get(chain.id())).flatMap(ChainSettings::commits)))
@@ -217,6 +228,25 @@ final class MemberReload {
         switches.forEach((name, on) -> next.chains().stream()
                 .filter(chain -> on.test(chain) != (chains.containsKey(chain.id()) && on.test(chains.get(chain.id()))))
                 .forEach(chain -> changed.add(name + " of chain " + chain.id())));
+        reportOverruled(before.file().configuration(), next, changed);
+    }
+
+    /** Otherwise an edit that has no effect would look like a reload that has failed. */
+    private static void reportOverruled(Configuration before, LoadedChains next, List<String> changed) {
+        Configuration file = next.file().configuration();
+        Stream.concat(
+                        file.chains().stream()
+                                .filter(chain -> !before.chains().contains(chain))
+                                .map(ChainSettings::id),
+                        file.validators().stream()
+                                .filter(node -> !before.validators().contains(node))
+                                .map(ValidatorSettings::chainId))
+                .distinct()
+                .filter(next.definitions()::containsKey)
+                .forEach(id -> changed.add("the tables of chain " + id + ", which the cluster defines: they add only"
+                        + " unix sockets, identity keys, and rpc addresses with a path; raftkms chain set changes the"
+                        + " rest"));
+        next.file().ring().unopened().forEach(fault -> changed.add("without a key: " + ChainLoader.sentence(fault)));
     }
 
     /** A mistyped chain id looks like a new chain. The links that ended show which one was meant. */
@@ -235,20 +265,6 @@ final class MemberReload {
                     + link.name() + before;
             LOG.warn("{}", warning);
             changed.add(warning);
-        }
-    }
-
-    /**
-     * Every link ends in time because of its own limits. This limit only guards against a defect that would block the
-     * reload for ever.
-     */
-    private void awaitEnd(Set<LinkId> gone) {
-        try {
-            links.end(gone).get(LINKS_END_SECONDS, TimeUnit.SECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("a link did not end in time: {}", PlainCause.of(e));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 

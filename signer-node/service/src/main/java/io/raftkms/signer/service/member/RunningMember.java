@@ -91,10 +91,12 @@ public final class RunningMember implements AutoCloseable {
         parts = new MemberParts(keys, cluster, health, signing, links, placement, chains);
 
         StatusParts status = StatusParts.publish(startup, parts, loaded.secrets());
-        reload = new MemberReload(startup.configuration(), loaded, parts, logLevel);
+        ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
+        reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
         AdminSide.open(startup, parts, status, this::reload);
 
         links.dial(startup, cluster);
+        updates.start(open);
         if (!startup.configuration().isKeyless()) {
             placement.watchKeysAndLinks(cluster);
             chains.watch(startup, cluster);

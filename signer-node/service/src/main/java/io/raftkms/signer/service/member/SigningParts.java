@@ -77,7 +77,7 @@ record SigningParts(
                 cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
         LeaderSigning leader = new LeaderSigning(
                 member, release, System::nanoTime, unlogged, metrics, origins, conditions, guesses, cluster.ticks());
-        ShownKeys shown = new ShownKeys(member, () -> keys.current().offer());
+        ShownKeys shown = new ShownKeys(member, keys::offer);
         HoldLimits hold = new HoldLimits(HoldLimits.HOLD, cluster.leaderless(), System::nanoTime);
         ClusterSignatureService signatures =
                 new ClusterSignatureService(member, leader, shown::of, hold, cluster.ticks(), metrics);

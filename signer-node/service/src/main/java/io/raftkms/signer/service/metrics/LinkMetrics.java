@@ -31,6 +31,8 @@ public final class LinkMetrics implements LinkEvents {
      */
     private static final List<String> RARE_KINDS = List.of("proposal", "raw");
 
+    private static final List<String> KINDS = List.of("prevote", "precommit", "proposal", "public_key", "ping", "raw");
+
     private record Families(
             MetricFamily requests,
             MetricFamily unsigned,
@@ -93,6 +95,13 @@ public final class LinkMetrics implements LinkEvents {
         if (outcome == RequestOutcome.SIGNED) {
             signatures.labelValues(chain, kind).observe(took.toNanos() / MetricRegistry.NANOS_PER_SECOND);
         }
+    }
+
+    /** Drops every series of these chains from the registry. */
+    public void removeChains(Set<String> chains) {
+        registry.removeChains(chains);
+        seen.removeIf(link -> chains.contains(link.get(0)));
+        chains.forEach(chain -> KINDS.forEach(kind -> signatures.remove(chain, kind)));
     }
 
     private Counter requests(LinkId link, String kind, RequestOutcome outcome) {

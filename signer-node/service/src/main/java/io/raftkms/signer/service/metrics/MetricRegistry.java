@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.metrics;
 
+import java.util.Arrays;
+import java.util.Set;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
@@ -44,6 +46,7 @@ public final class MetricRegistry {
     private final Map<Series, Metric> metrics = new ConcurrentHashMap<>();
     private final Map<MetricFamily, Consumer<GaugeReadings>> changing = new ConcurrentHashMap<>();
     private final PrometheusRegistry exposed = new PrometheusRegistry();
+    private volatile Set<String> removedChains = Set.of();
 
     /** The times of a summary: every value of the last five minutes, since samples hide the tail, and the sum of all. */
     private static final class Times implements Metric {
@@ -101,11 +104,28 @@ public final class MetricRegistry {
 
     private void read(MetricFamily family, GaugeReadings readings) {
         metrics.forEach((series, metric) -> {
-            if (series.family() == family) {
+            if (series.family() == family && !isOfRemovedChain(family, series.values())) {
                 number(metric).ifPresent(value -> readings.add(value, series.labelValues()));
             }
         });
-        changing.getOrDefault(family, none -> {}).accept(readings);
+        changing.getOrDefault(family, none -> {}).accept((value, labels) -> {
+            if (!isOfRemovedChain(family, Arrays.asList(labels))) {
+                readings.add(value, labels);
+            }
+        });
+    }
+
+    /** Drops the counters and summaries of these chains. Gauges are only hidden, since their owners add them once. */
+    void removeChains(Set<String> chains) {
+        removedChains = chains;
+        metrics.entrySet()
+                .removeIf(one -> !(one.getValue() instanceof Gauge)
+                        && isOfRemovedChain(one.getKey().family(), one.getKey().values()));
+    }
+
+    private boolean isOfRemovedChain(MetricFamily family, List<String> values) {
+        int chain = family.labels().indexOf("chain");
+        return chain >= 0 && removedChains.contains(values.get(chain));
     }
 
     private void readTimes(MetricFamily family, SummaryWithCallback.Callback callback) {

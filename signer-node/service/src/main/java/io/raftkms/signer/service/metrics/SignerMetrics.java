@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.metrics;
 
+import java.util.Set;
 import static io.raftkms.signer.service.metrics.MetricRegistry.word;
 
 import com.codahale.metrics.Gauge;
@@ -45,6 +46,7 @@ public final class SignerMetrics implements LinkEvents {
     private final LinkMetrics links = LinkMetrics.ofMember(registry);
     private final Map<SigningPhase, DistributionDataPoint> phases = new EnumMap<>(SigningPhase.class);
     private volatile Supplier<List<String>> chains = List::of;
+    private volatile Set<String> removed = Set.of();
 
     /**
      * The total duration of each phase of signatures since the start of a member, in the order of the phases. The JSON
@@ -150,7 +152,15 @@ public final class SignerMetrics implements LinkEvents {
         chains = configured;
     }
 
+    /** Names all chains that the cluster has removed. Their series disappear. */
+    public void removedChains(Set<String> all) {
+        removed = all;
+        links.removeChains(all);
+    }
+
     public String text() {
+        // A relay may still have asked for such a chain.
+        links.removeChains(removed);
         for (String chain : chains.get()) {
             RARE_CODES.forEach(code -> registry.counter(MetricFamily.UNSIGNED.series(chain, code.word())));
         }

@@ -6,6 +6,7 @@ import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.signing.link.UnsignedRequests;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import java.util.stream.Stream;
  * @param links the chain's links
  * @param misdirected links of other chains on which a node has asked for this chain
  * @param observed what the leader's RPC shows
+ * @param definedOn what each member says about the cluster's definition of the chain, by the member's name
+ * @param definition the same of the member that was asked; empty for a chain that is only in configuration files
  */
 record ChainEvidence(
         String id,
@@ -28,16 +31,24 @@ record ChainEvidence(
         List<HeldKey> held,
         List<HeldLink> links,
         List<HeldLink> misdirected,
-        Optional<ChainObservation> observed) {
+        Optional<ChainObservation> observed,
+        Map<String, DefinedChain> definedOn,
+        Optional<DefinedChain> definition) {
     /** A key in the configuration of a member. */
     record HeldKey(String member, MemberFacts.Key key) {}
 
-    /** One for each chain that the ledger, a member or a relay names, ordered by id. */
+    /** One for each chain that the ledger, a member or a relay names, ordered by id, without those that were removed. */
     static List<ChainEvidence> all(ClusterReport report) {
         Map<String, ChainObservation> observed = new TreeMap<>();
         report.leading()
                 .ifPresent(
                         leader -> leader.facts().chains().observed().forEach(one -> observed.put(one.chainId(), one)));
+        Map<String, Map<String, DefinedChain>> defined = new HashMap<>();
+        for (ClusterReport.Member member : report.answering()) {
+            for (DefinedChain one : member.facts().chains().defined()) {
+                defined.computeIfAbsent(one.chainId(), id -> new TreeMap<>()).put(member.name(), one);
+            }
+        }
         Map<String, ChainEvidence> chains = new TreeMap<>();
         Function<String, ChainEvidence> of = chain -> chains.computeIfAbsent(
                 chain,
@@ -47,7 +58,10 @@ record ChainEvidence(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
-                        Optional.ofNullable(observed.get(id))));
+                        Optional.ofNullable(observed.get(id)),
+                        defined.getOrDefault(id, Map.of()),
+                        Optional.ofNullable(defined.get(id)).flatMap(said -> definition(report, said))));
+        defined.keySet().forEach(id -> chains.put(id, of.apply(id)));
         report.keys().forEach(key -> of.apply(key.chainId()).keys.add(key));
         for (ClusterReport.Member member : report.answering()) {
             member.facts().keys().forEach(key -> of.apply(key.chainId()).held.add(new HeldKey(member.name(), key)));
@@ -59,7 +73,23 @@ record ChainEvidence(
                 .map(UnsignedRequests::otherChain)
                 .map(chains::get)
                 .ifPresent(chain -> chain.misdirected.add(link)));
-        return List.copyOf(chains.values());
+        return chains.values().stream()
+                .filter(chain -> !chain.isRemoved() || !chain.unsealed().isEmpty())
+                .toList();
+    }
+
+    /** Another member may accept a new definition a moment earlier than the member that was asked. */
+    private static Optional<DefinedChain> definition(ClusterReport report, Map<String, DefinedChain> said) {
+        return Optional.ofNullable(said.get(report.self()))
+                .or(() -> said.values().stream().findFirst());
+    }
+
+    boolean isDefined() {
+        return definition.isPresent();
+    }
+
+    boolean isRemoved() {
+        return definition.filter(DefinedChain::removed).isPresent();
     }
 
     /** The enrolled keys that are not sealed. */

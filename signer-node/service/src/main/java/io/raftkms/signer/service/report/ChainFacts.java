@@ -15,14 +15,20 @@ import java.util.function.Function;
  * @param notEnrolled the member's keys that the ledger does not have
  * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its
  *     operator accepts that
+ * @param defined the chains that the cluster defines, also removed ones
  */
 public record ChainFacts(
         boolean confirmations,
         List<ChainObservation> observed,
         List<NotEnrolled> notEnrolled,
-        List<String> unacceptedLowerings) {
+        List<String> unacceptedLowerings,
+        List<DefinedChain> defined) {
     /** For members of older releases, which report none of this. */
-    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of());
+    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of());
+
+    public ChainFacts {
+        defined = defined == null ? List.of() : defined;
+    }
 
     /** @param next the command that this member's home allows for the enrolment */
     public record NotEnrolled(String chainId, String next) {}
@@ -33,11 +39,12 @@ public record ChainFacts(
             List<KeyId> configured,
             Function<KeyId, String> enrolling,
             List<ChainObservation> observed,
-            List<String> unacceptedLowerings) {
+            List<String> unacceptedLowerings,
+            List<DefinedChain> defined) {
         List<NotEnrolled> notEnrolled = configured.stream()
-                .filter(key -> ledger.key(key).isEmpty())
+                .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
                 .map(key -> new NotEnrolled(key.chainId(), enrolling.apply(key)))
                 .toList();
-        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings);
+        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined);
     }
 }

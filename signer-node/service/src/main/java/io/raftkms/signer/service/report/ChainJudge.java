@@ -20,7 +20,7 @@ import java.util.Optional;
  * <caption>The first row that applies</caption>
  * <tr><td>the key is sealed, or no member has the chain<td>{@link KeyTroubles#retired}
  * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
- * <tr><td>the key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
+ * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}

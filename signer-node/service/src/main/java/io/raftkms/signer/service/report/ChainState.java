@@ -28,6 +28,8 @@ public enum ChainState {
     PAUSED("paused"),
     NOT_ENROLLED("not enrolled"),
     SIGNING("signing"),
+    /** The cluster defines the chain, and its key is not enrolled or is sealed. Nobody dials its node. */
+    PREPARED("prepared"),
     /** The key is enrolled, and no member has the chain in its configuration any more. */
     NOT_CONFIGURED("not configured"),
     /** The key is sealed, and was handed to another signer. */
@@ -52,6 +54,11 @@ public enum ChainState {
     /** The name for people: {@code waiting for its node}. */
     public String label() {
         return label;
+    }
+
+    /** Whether the chain should sign: it is neither prepared nor {@link #retired}. */
+    public boolean expected() {
+        return this != PREPARED && !retired();
     }
 
     /** Whether the chain has left the cluster, so that nobody expects it to sign. */

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The lines of all chains in one line, for the top of the status, {@code top} and the web UI. Chains that have left the
- * cluster are not counted. The JSON form is final: fields may be added, but never changed or removed.
+ * The lines of all chains in one line, for the top of the status, {@code top} and the web UI. Chains that are prepared or
+ * have left the cluster are not counted. The JSON form is final: fields may be added, but never changed or removed.
  *
  * @param signing how many chains sign
  * @param total how many chains are expected to sign
@@ -19,7 +19,7 @@ public record ChainSummary(long signing, long total, String headline, String cau
 
     static ChainSummary of(ClusterReport report, List<ChainStatus> all) {
         List<ChainStatus> chains =
-                all.stream().filter(chain -> !chain.retired()).toList();
+                all.stream().filter(chain -> chain.chainState().expected()).toList();
         List<ChainStatus> others =
                 chains.stream().filter(chain -> !chain.signs()).toList();
         int signing = chains.size() - others.size();
@@ -54,6 +54,9 @@ public record ChainSummary(long signing, long total, String headline, String cau
         return report.health()
                 .fault()
                 .or(() -> first)
+                .or(() -> report.hasDefinedChains()
+                        ? Optional.of(new NotReady("all chains were removed", "to add a chain, see: raftkms chain add --help"))
+                        : Optional.empty())
                 .orElseGet(() -> new NotReady(
                         "no key is configured", "raftkms config check " + ConfigurationPaths.ofSelf(report)));
     }

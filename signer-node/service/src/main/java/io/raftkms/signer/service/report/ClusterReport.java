@@ -107,12 +107,19 @@ public record ClusterReport(
         return ChainSummary.of(this, chains());
     }
 
-    /** The first line of the status: empty for READY, if the cluster is healthy and any chain can sign. */
+    /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or all are prepared. */
     public Optional<NotReady> unready() {
         List<ChainStatus> chains = chains();
-        return health.healthy() && chains.stream().anyMatch(ChainStatus::canSign)
+        boolean idle = hasDefinedChains() && chains.stream().allMatch(chain -> chain.chainState() == ChainState.PREPARED);
+        return health.healthy() && (idle || chains.stream().anyMatch(ChainStatus::canSign))
                 ? Optional.empty()
                 : Optional.of(ChainSummary.ofNone(this, chains));
+    }
+
+    /** Whether the cluster defines any chain, or did so before its removal. */
+    boolean hasDefinedChains() {
+        return answering().stream()
+                .anyMatch(member -> !member.facts().chains().defined().isEmpty());
     }
 
     /** The members that answered. */

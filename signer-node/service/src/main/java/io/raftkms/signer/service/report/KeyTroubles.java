@@ -12,15 +12,20 @@ final class KeyTroubles {
     private final ClusterReport report;
     private final ChainEvidence chain;
     private final String configuration;
+    private final DefinedTroubles defined;
 
     KeyTroubles(ClusterReport report, ChainEvidence chain) {
         this.report = report;
         this.chain = chain;
         this.configuration = ConfigurationPaths.ofSelf(report);
+        this.defined = new DefinedTroubles(report, chain);
     }
 
     /** Present if the chain has left the cluster. */
     Optional<ChainTrouble> retired() {
+        if (chain.isDefined()) {
+            return chain.isRemoved() ? Optional.of(defined.notSealed()) : Optional.empty();
+        }
         if (chain.keys().isEmpty() || !chain.notEnrolled().isEmpty()) {
             return Optional.empty();
         }
@@ -51,6 +56,9 @@ final class KeyTroubles {
 
     /** The first thing that stops a key of the chain. Only for a member that hears the leader: its ledger is current. */
     Optional<ChainTrouble> find() {
+        if (chain.isDefined() && chain.unsealed().isEmpty()) {
+            return Optional.of(defined.prepared());
+        }
         if (chain.inUse().isEmpty()) {
             return Optional.of(chain.unsealed().isEmpty() ? notEnrolled() : missing());
         }
@@ -94,7 +102,7 @@ final class KeyTroubles {
                 ChainState.KEY_UNUSABLE,
                 new NotReady(
                         "no member that answers has the key that is enrolled on chain " + chain.id(),
-                        "put key " + chain.unsealed().get(0).address() + " in its place on every member, then run on"
+                        chain.isDefined() ? defined.push() : "put key " + chain.unsealed().get(0).address() + " in its place on every member, then run on"
                                 + " each: raftkms reload -c " + configuration));
     }
 
@@ -114,7 +122,7 @@ final class KeyTroubles {
             String file = ConfigurationPaths.of(report, leader.name());
             String next = own.isPresent()
                     ? "read the log of member " + leader.name() + ", and test the key there: raftkms doctor -c " + file
-                    : "add the chain and its key to the configuration of member " + leader.name()
+                    : chain.isDefined() ? defined.push() : "add the chain and its key to the configuration of member " + leader.name()
                             + ", then run there: raftkms reload -c " + file;
             return Optional.of(ChainTrouble.blocking(
                     ChainState.KEY_UNUSABLE,

@@ -6,8 +6,10 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.service.StartLine;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,16 +43,23 @@ public final class LackingKey {
     }
 
     private static Stream<Failure> all(LedgerState ledger, Collection<KeyId> own, Predicate<KeyState> which) {
+        Set<KeyId> held = Set.copyOf(own);
         return ledger.keys().stream()
                 .filter(enrolled -> !enrolled.sealed() && which.test(enrolled))
                 .map(KeyState::key)
-                .filter(enrolled -> !own.contains(enrolled))
+                .filter(enrolled -> !held.contains(enrolled))
                 .map(enrolled -> message(enrolled, ledger, own));
     }
 
     private static Failure message(KeyId enrolled, LedgerState ledger, Collection<KeyId> own) {
         String chain = enrolled.chainId();
         String shown = ConsensusPublicKey.brief(enrolled.publicKey().hex());
+        if (DefinedChain.isIn(ledger, chain)) {
+            return Failure.of(
+                    MessageCode.CONFIGURATION_NO_KEY,
+                    "key " + shown + " is enrolled on chain " + chain + ", and this member does not have it",
+                    "on a member that has the key, run: raftkms chain push " + StartLine.shellWord(chain));
+        }
         String strangers = own.stream()
                 .filter(key -> key.chainId().equals(chain))
                 .filter(key -> ledger.key(key).isEmpty())

@@ -55,6 +55,12 @@ final class NodeTroubles {
 
     private NotReady noLink() {
         String file = ConfigurationPaths.ofSelf(report);
+        if (chain.isDefined()) {
+            return new NotReady(
+                    "no member or relay has a link to a node of " + chain.id(),
+                    "start the node's relay; if the chain has no node yet, give it one with --relay or --validator: "
+                            + DefinedChain.command("set", chain.id(), file) + " --validator tcp://HOST:PORT");
+        }
         String direct = "add its [[validator]] to " + file + " and run: raftkms reload -c " + file;
         String relays =
                 report.relays().stream().map(RelayReport::name).distinct().collect(Collectors.joining(" or "));
@@ -114,8 +120,10 @@ final class NodeTroubles {
                 chain.observed().map(seen -> seen.halted()).isPresent()
                         ? "see in the node's /status whether it is catching_up"
                         : "see in the node's /status whether it is catching_up, whether the chain is halted, and whether"
-                                + " the validator is jailed; with rpc in the chain's [[chain]] table, the status tells"
-                                + " these apart"));
+                                + " the validator is jailed; " + (chain.isDefined()
+                                ? "with rpc, the status tells these apart: "
+                                        + DefinedChain.command("set", chain.id(), ConfigurationPaths.ofSelf(report)) + " --rpc URL"
+                                : "with rpc in the chain's [[chain]] table, the status tells these apart")));
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */

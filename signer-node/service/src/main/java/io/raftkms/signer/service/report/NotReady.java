@@ -10,6 +10,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.service.api.KeyReport;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -72,11 +73,13 @@ public record NotReady(String headline, String cause, String next) {
             List<KeyId> configured,
             Optional<MemberFacts> ofLeader,
             Function<KeyId, String> enrolling) {
-        if (configured.isEmpty()) {
+        // A cluster whose chains are all prepared or removed has nothing to fix.
+        if (configured.isEmpty() && ledger.definitions().isEmpty()) {
             return Optional.of(new NotReady("no key is configured", "raftkms config check"));
         }
+        Optional<Set<MemberFacts.Key>> leaderKeys = ofLeader.map(facts -> Set.copyOf(facts.keys()));
         for (KeyId key : configured) {
-            Optional<NotReady> one = ofKey(key, ledger.key(key), ofLeader, enrolling);
+            Optional<NotReady> one = ofKey(key, ledger.key(key), leaderKeys, enrolling);
             if (one.isPresent()) {
                 return one;
             }
@@ -150,14 +153,14 @@ public record NotReady(String headline, String cause, String next) {
     }
 
     private static Optional<NotReady> ofKey(
-            KeyId key, Optional<KeyState> state, Optional<MemberFacts> ofLeader, Function<KeyId, String> enrolling) {
+            KeyId key, Optional<KeyState> state, Optional<Set<MemberFacts.Key>> ofLeader, Function<KeyId, String> enrolling) {
         String chain = key.chainId();
         if (state.isEmpty()) {
             return Optional.of(notEnrolled(chain, enrolling.apply(key)));
         }
         Optional<NotReady> stopped = ofState(KeyReport.of(state.get()));
-        return stopped.or(() -> ofLeader.filter(facts -> !facts.keys().contains(MemberFacts.Key.of(key, true)))
-                .map(facts -> new NotReady("key of chain " + chain + " does not sign on the leader", "see its log")));
+        return stopped.or(() -> ofLeader.filter(keys -> !keys.contains(MemberFacts.Key.of(key, true)))
+                .map(keys -> new NotReady("key of chain " + chain + " does not sign on the leader", "see its log")));
     }
 
     /** @param command enrols the key */

@@ -144,6 +144,7 @@ final class RequestTroubles {
             boolean confirms = report.leading().orElseThrow().facts().chains().confirmations();
             rpc = confirms ? RpcSituation.CONFIRMS : RpcSituation.NEEDS_UPGRADE;
         }
-        return new Situation(chain.id(), ConfigurationPaths.ofSelf(report), holder, rpc, haltedAt);
+        Situation situation = new Situation(chain.id(), ConfigurationPaths.ofSelf(report), holder, rpc, haltedAt);
+        return chain.isDefined() ? situation.ofDefinedChain() : situation;
     }
 }

@@ -52,10 +52,13 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
     }
 
     /**
-     * Nobody waits for a chain that no member has any more. A chain without an enrolled key is mistyped, or not set up
+     * Nobody waits for a chain that is prepared, or that no member has any more. A chain without an enrolled key is mistyped, or not set up
      * yet, if only a minority has it, or if no node asks for it while its key signs on another chain.
      */
     private static boolean isExpected(ClusterReport report, ChainEvidence chain, List<ChainEvidence> all) {
+        if (chain.isDefined()) {
+            return !chain.isRemoved() && !chain.unsealed().isEmpty();
+        }
         if (chain.keys().stream().anyMatch(chain::isHeld)) {
             return true;
         }

@@ -41,7 +41,8 @@ final class StatusWarnings {
      * chain on which other members use that key.
      */
     static boolean isMistyped(ChainEvidence chain, List<ChainEvidence> all) {
-        return chain.keys().isEmpty()
+        return !chain.isDefined()
+                && chain.keys().isEmpty()
                 && !chain.held().isEmpty()
                 && chain.held().stream().allMatch(own -> all.stream().anyMatch(meant -> isMeant(meant, own)));
     }
@@ -82,7 +83,11 @@ final class StatusWarnings {
                     .anyMatch(key -> chain.heldBy(name, key.publicKey())
                             .filter(MemberFacts.Key::usable)
                             .isEmpty());
-            if (lacks) {
+            boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
+            if (lacks && chain.isDefined() && !holds) {
+                warnings.add("member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: "
+                        + new DefinedTroubles(report, chain).push());
+            } else if (lacks) {
                 warnings.add(
                         "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
                                 + " the key does not work; test it there: raftkms doctor -c " + file);
@@ -92,6 +97,7 @@ final class StatusWarnings {
 
     private Stream<KeyReport> needed(ChainEvidence chain) {
         return chain.unsealed().stream()
+                .filter(key -> !chain.isRemoved())
                 .filter(key -> report.unusedKeys().stream()
                         .noneMatch(unused -> unused.chainId().equals(chain.id())
                                 && unused.publicKey().equals(key.publicKey())));
@@ -111,6 +117,12 @@ final class StatusWarnings {
     }
 
     private void ofChain(ChainEvidence chain) {
+        chain.definedOn().forEach((member, said) -> {
+            if (said.fault() != null) {
+                warnings.add("chain " + chain.id() + " on member " + member + ": " + said.fault());
+            }
+        });
+        new DefinedTroubles(report, chain).differentIdentities().ifPresent(warnings::add);
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
                         .anyMatch(own -> chain.inUse().stream()

@@ -9,7 +9,8 @@ import java.util.List;
 
 /**
  * A key that is enrolled on a chain, but that no member has in its configuration. Usually the chain has ended, or
- * continues under another id. While a member does not answer, nothing is known: it may have the key.
+ * continues under another id. While a member does not answer, nothing is known: it may have the key. A chain
+ * that the cluster defines ends only by {@code chain remove}, so its key never counts.
  *
  * @param publicKey lower-case hex
  * @param address upper-case hex, as CometBFT shows it
@@ -21,6 +22,7 @@ public record UnusedKey(String chainId, String publicKey, String address) {
         }
         return LedgerReport.keys(ledger).stream()
                 .filter(key -> !key.state().equals(KeyReport.SEALED))
+                .filter(key -> !DefinedChain.isIn(ledger, key.chainId()))
                 .filter(key -> members.stream().noneMatch(member -> has(member, key) || serves(member, key.chainId())))
                 .map(key -> new UnusedKey(key.chainId(), key.publicKey(), key.address()))
                 .toList();

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.status;
 
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.DefinedChain;
+import java.util.Set;
+import java.util.stream.Collectors;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -209,7 +213,7 @@ public final class ClusterView {
                 group.commitIndex(),
                 group.appliedIndex(),
                 members,
-                LedgerReport.keys(member.ledger()),
+                withoutRemoved(LedgerReport.keys(member.ledger()), own),
                 UnusedKey.find(member.ledger(), members),
                 ClusterHealth.of(faults.health().map(why -> why.on(own.configuration()))));
         boolean listens = member.group().listeners().contains(member.self());
@@ -219,6 +223,17 @@ public final class ClusterView {
                 .or(() -> listens ? Optional.empty() : SigningVerdict.lost(report))
                 .map(report::notReadyFor)
                 .orElse(report);
+    }
+
+    /** The ledger keeps the sealed key of a removed chain for ever; {@code state show} lists it. */
+    private static List<KeyReport> withoutRemoved(List<KeyReport> keys, MemberFacts own) {
+        Set<String> removed = own.chains().defined().stream()
+                .filter(DefinedChain::removed)
+                .map(DefinedChain::chainId)
+                .collect(Collectors.toSet());
+        return keys.stream()
+                .filter(key -> !removed.contains(key.chainId()) || !key.state().equals(KeyReport.SEALED))
+                .toList();
     }
 
     private ClusterReport.Member memberReport(

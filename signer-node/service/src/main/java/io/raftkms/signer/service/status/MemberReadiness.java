@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.LackingKey;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.NotReady;
@@ -65,7 +66,9 @@ record MemberReadiness(
             return new Faults(leaderless, leaderless);
         }
         LedgerState ledger = member.ledger();
-        List<KeyId> configured = configuredKeys.get();
+        List<KeyId> configured = configuredKeys.get().stream()
+                .filter(key -> !DefinedChain.isPrepared(ledger, key))
+                .toList();
         // If no other member has the missing key either, this member leads and signs with the keys that it has.
         boolean worse = othersHaveMoreKeys.getAsBoolean();
         Optional<Failure> replaced = LackingKey.firstReplaced(ledger, configured);

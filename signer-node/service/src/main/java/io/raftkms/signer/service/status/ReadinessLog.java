@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.status;
 
+import java.util.stream.Collectors;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
@@ -44,14 +45,14 @@ public final class ReadinessLog {
         }
         if (unready.isEmpty()) {
             List<ChainStatus> now = report.chains();
-            chains.keySet().retainAll(now.stream().map(ChainStatus::chainId).toList());
+            chains.keySet().retainAll(now.stream().map(ChainStatus::chainId).collect(Collectors.toSet()));
             now.forEach(this::check);
         }
     }
 
     private void check(ChainStatus chain) {
         // The links log what happens to their nodes.
-        boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE || chain.retired();
+        boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE || !chain.chainState().expected();
         if (known
                 || !chains.computeIfAbsent(chain.chainId(), id -> new Change<>(ChainState.SIGNING))
                         .isNews(chain.chainState())) {

@@ -62,7 +62,8 @@ public final class ValidatorLinks implements AutoCloseable {
             SecureRandom random,
             Transport transport,
             Silence silence) {
-        int threads = Math.max(1, Math.min(MAX_LOOPS, validators.size()));
+        // Links can be added later. A loop starts its thread only when it gets one.
+        int threads = Math.min(MAX_LOOPS, Math.max(Runtime.getRuntime().availableProcessors(), validators.size()));
         loops = SilentLink.loops(
                 threads, new DefaultThreadFactory("link", true), transport.ioHandlerFactory(), silence);
         resolver = Executors.newCachedThreadPool(new DefaultThreadFactory("link-names", true));

@@ -68,12 +68,15 @@ public enum ReasonCode {
     ABOVE_MAX_HEIGHT(
             "the node asks for a height above max_height",
             "height %s is above max_height %s",
-            s -> s.inLinkTable("if the chain continues, raise or remove max_height")),
+            s -> s.inLinkTable("if the chain continues, raise or remove max_height", "--max-height HEIGHT")),
     RAW_BYTES_OFF(
             "raw bytes are not allowed on the chain",
             "raw bytes are not signed on chain %s: %s lacks raw_bytes = true in its [[chain]] table",
-            s -> "if " + s.chainId() + " is a Celestia chain, set raw_bytes = true in its [[chain]] table on every"
-                    + " member, then run on each: " + s.command("reload")),
+            s -> "if " + s.chainId() + " is a Celestia chain"
+                    + (s.defined()
+                            ? ": " + s.chainSet("--raw-bytes")
+                            : ", set raw_bytes = true in its [[chain]] table on every member, then run on each: "
+                                    + s.command("reload"))),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",

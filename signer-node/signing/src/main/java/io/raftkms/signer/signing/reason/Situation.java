@@ -12,9 +12,10 @@ import java.util.OptionalLong;
  * @param holder the process that has the link
  * @param haltedAt the height that the chain is trying to decide, if the chain is halted: RPC shows it, or the node was
  *     refused and has not asked since
+ * @param defined whether the cluster defines the chain, so that commands change it and not edits of files
  */
 public record Situation(
-        String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt, Request request) {
+        String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt, Request request, boolean defined) {
     /**
      * The process that has a link, seen from the member that gives the advice.
      *
@@ -49,11 +50,16 @@ public record Situation(
 
     /** Without a request, as for the error of a link. */
     public Situation(String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt) {
-        this(chainId, configuration, holder, rpc, haltedAt, Request.NONE);
+        this(chainId, configuration, holder, rpc, haltedAt, Request.NONE, false);
     }
 
     public Situation about(Request refused) {
-        return new Situation(chainId, configuration, holder, rpc, haltedAt, refused);
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, refused, defined);
+    }
+
+    /** The same for a chain that the cluster defines. */
+    public Situation ofDefinedChain() {
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, request, true);
     }
 
     /** A command for the member that gives the advice. */
@@ -66,8 +72,21 @@ public record Situation(
         return command(name) + " --chain-id " + chainId;
     }
 
-    /** Says where to make a change to the link's table, and how to apply it. */
+    /** The command that changes the definition of the chain. */
+    String chainSet(String options) {
+        return command("chain set " + chainId) + " " + options;
+    }
+
+    /** Says where to change the address of the node, and how to apply it. */
     String inLinkTable(String change) {
+        return inLinkTable(change, holder.kind() == HolderKind.RELAY ? "--relay " + holder.name() + ":PORT" : "--validator ADDRESS");
+    }
+
+    /** @param options of {@code chain set}, if the cluster defines the chain */
+    String inLinkTable(String change, String options) {
+        if (defined) {
+            return change.replaceFirst(",$", "") + ": " + chainSet(options);
+        }
         return change
                 + switch (holder.kind()) {
                     case THIS_MEMBER -> " in " + configuration + ", then run: " + command("reload");

@@ -1,14 +1,23 @@
 package io.raftkms.signer.signing.threshold;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The keys of this member's configuration, which a reload changes. */
 public interface OwnKeys {
     Map<KeyId, VerifiedKey> byId();
+
+    /** The key with these public key bytes, on whichever chain. Every call for a signature share asks this. */
+    default Optional<VerifiedKey> withPublicKey(ByteString publicKey) {
+        return byId().values().stream()
+                .filter(one -> one.publicKey().bytes().equals(publicKey))
+                .findFirst();
+    }
 
     boolean allowsRawBytes(String chainId);
 

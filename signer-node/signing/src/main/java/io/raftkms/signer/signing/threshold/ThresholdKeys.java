@@ -151,7 +151,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     private OfKey of(ShareKeyFile file) {
         return byKey.computeIfAbsent(file.publicKey(), key -> {
             Partners partners =
-                    new Partners(key, member, () -> holding(find(key.bytes())), this::call, around.nanoTime);
+                    new Partners(key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
             return new OfKey(
                     partners, new JointSigning(key, partners, rule, around), new ShareRenewal(partners, rule, around));
         });
@@ -185,24 +185,18 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     @Override
     public Reply completeRefusal(Call call, Reply refusal) {
         return refusal.toBuilder()
-                .setHolding(holding(find(call.getPublicKey())))
+                .setHolding(holding(keys.withPublicKey(call.getPublicKey())))
                 .build();
     }
 
     /** The future never fails. */
     @Override
     public CompletableFuture<Reply> answer(MemberId caller, Call call) {
-        Optional<VerifiedKey> key = find(call.getPublicKey());
+        Optional<VerifiedKey> key = keys.withPublicKey(call.getPublicKey());
         return CompletableFuture.completedFuture(call)
                 .thenCompose(asked -> carryOut(caller, key, asked))
                 .exceptionally(failure -> Reply.newBuilder().setRefusal(ShareRefusal.reason(failure)))
                 .thenApply(reply -> reply.setHolding(holding(key)).build());
-    }
-
-    private Optional<VerifiedKey> find(ByteString publicKey) {
-        return keys.byId().values().stream()
-                .filter(one -> one.publicKey().bytes().equals(publicKey))
-                .findFirst();
     }
 
     private CompletableFuture<Reply.Builder> carryOut(MemberId caller, Optional<VerifiedKey> key, Call call) {

@@ -53,7 +53,7 @@ function row(chain, live) {
   const counts = live.members.flatMap(member => member.chains ?? []).filter(one => one.chain_id === chain.chain_id);
   return [
     chain.chain_id,
-    { text: chain.label, shade: chain.signs ? 'good' : chain.retired ? 'idle' : 'bad' },
+    { text: chain.label, shade: chain.signs ? 'good' : chain.retired || chain.state === 'prepared' ? 'idle' : 'bad' },
     chain.last_signed_ms === null ? NONE : `${duration(chain.last_signed_ms)} ago`,
     chain.missed_blocks === null ? NONE : `${chain.missed_blocks} of ${chain.checked_blocks}`,
     chain.position ?? NONE,

@@ -1,0 +1,449 @@
+package io.raftkms.signer.service.member;
+
+import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.service.definitions.Definitions;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.ObservationCheck;
+import io.raftkms.signer.simulator.ObservationFile;
+import java.net.SocketAddress;
+import java.net.UnixDomainSocketAddress;
+import java.nio.file.StandardCopyOption;
+import java.util.Optional;
+import static io.raftkms.signer.service.member.StatusScene.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.keys.PushedKeys;
+import io.raftkms.signer.service.report.ChainState;
+import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import io.raftkms.signer.simulator.SimulatedValidator;
+import io.raftkms.signer.simulator.SimulatedValidator.SigningOutcome;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Running members sign for the chains that the cluster defines, and no change disturbs the chain of their files. */
+@Timeout(value = 3, unit = TimeUnit.MINUTES)
+class DefinedChainsTest {
+    private static final String FIRST = TestMembers.CHAIN;
+    private static final String SECOND = "second-1";
+    private static final String NOISE = "noise://" + "ab".repeat(20) + "@127.0.0.1:1";
+
+    private final SecureRandom random = new SecureRandom();
+    private final SecretSeed seed = SecretSeed.random(random);
+    private final KeyId key = new KeyId(SECOND, seed.publicKey());
+    private final SoftsignKeyFile keyFiles = new SoftsignKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
+    private final List<SimulatedValidator> nodes = new ArrayList<>();
+    private final Map<SimulatedValidator, Long> heights = new HashMap<>();
+
+    @TempDir
+    private Path directory;
+
+    private ObservationFile observations;
+    private TestMembers members;
+    private SimulatedValidator first;
+    private String firstConnection;
+    private int httpPort;
+
+    @AfterEach
+    void stop() throws Exception {
+        members.close();
+        for (SimulatedValidator node : nodes) {
+            node.close();
+        }
+        observations.close();
+        assertThat(ObservationCheck.of(directory.resolve("observations.jsonl")).violations())
+                .isEmpty();
+    }
+
+    @Test
+    void secondChainIsPreparedSignsIsChangedAndIsRemovedWhileAMemberIsDown() throws Exception {
+        start(3, false);
+        String down = members.names().stream()
+                .filter(name -> !name.equals("a") && !holdsFirstNode(name))
+                .findFirst()
+                .orElseThrow();
+        SimulatedValidator second = node(SECOND);
+        for (String name : members.names()) {
+            keyFiles.create(pushedFile(name), seed);
+        }
+        members.stop(down);
+
+        define(definition(key, null, address(second), null));
+
+        assertThat(line(SECOND, ChainState.PREPARED).next())
+                .isEqualTo("raftkms chain take-over second-1 -c " + file("a"));
+        assertNothingIsRed();
+        assertThat(links(SECOND)).isZero();
+        assertThat(metrics()).contains("chain=\"second-1\",state=\"prepared\"").doesNotContain(address());
+
+        enrol(key);
+        connect(second);
+        assertThat(signs(second)).isTrue();
+        line(SECOND, ChainState.SIGNING);
+        assertThat(metrics()).contains(address());
+
+        members.start(List.of(down));
+        soon().until(() -> links(SECOND) == 3);
+        assertThat(members.member("a").reload().changed()).isEmpty();
+        assertThat(signs(second)).isTrue();
+
+        define(definition(key, null, address(second), 3L));
+        awaitDefinitionsApplied();
+        connect(second);
+        assertThat(signs(second)).as("at max_height").isTrue();
+        assertThat(signs(second)).as("above max_height").isFalse();
+        assertThat(line(SECOND, ChainState.REFUSED).next()).contains("raftkms chain set second-1");
+
+        members.stop(down);
+        members.commit(new Command.Seal(key));
+        soon().until(() -> links(SECOND) == 0);
+        assertThat(line(SECOND, ChainState.PREPARED).cause()).contains("sealed");
+        define(definition(key, null, address(second), 3L).withRemoved(true));
+        members.start(List.of(down));
+
+        soon().until(() -> status().answering().size() == 3 && status().chain(SECOND).isEmpty());
+        assertNothingIsRed();
+        assertThat(status().keys()).hasSize(1);
+        assertThat(metrics()).doesNotContain(SECOND);
+        assertFirstWasNeverDropped();
+    }
+
+    @Test
+    void missingOrBrokenKeyIsTheStatusOfItsChainUntilItIsFixed() throws Exception {
+        start(1, false);
+        SimulatedValidator second = node(SECOND);
+        define(definition(key, null, address(second), null));
+        assertThat(line(SECOND, ChainState.PREPARED).next()).contains("raftkms chain push second-1");
+
+        enrol(key);
+        assertThat(line(SECOND, ChainState.KEY_UNUSABLE).next()).contains("raftkms chain push second-1");
+        Files.writeString(pushedFile("a"), "damaged");
+        members.stop("a");
+        members.start(List.of("a"));
+        connectFirst();
+        members.member("a").reload();
+
+        line(SECOND, ChainState.KEY_UNUSABLE);
+        assertThat(status().verdict().warnings())
+                .anyMatch(warning -> warning.startsWith("chain second-1 on member a: RK-12"));
+        soon().until(() -> status().health().healthy());
+
+        Files.delete(pushedFile("a"));
+        keyFiles.create(pushedFile("a"), seed);
+        members.member("a").reload();
+        connect(second);
+        assertThat(signs(second)).isTrue();
+
+        Files.writeString(pushedFile("a"), "damaged");
+        members.member("a").reload();
+        assertThat(signs(second)).as("with the key that is open").isTrue();
+        assertFirstWasNeverDropped();
+    }
+
+    @Test
+    void chainMovesOutOfTheFileOnItsConnectionAndItsKeyGoesOnToANewId() throws Exception {
+        start(1, false);
+        ChainDefinition moved = definition(members.key(), null, address(first), null);
+
+        define(moved);
+        assertThat(signs(first)).isTrue();
+        edit("a", text -> text.replaceAll("(?ms)^\\[\\[(chain|validator)]]$.*?(?=^\\[|\\z)", "")
+                .replaceAll("(?m)^chain_ids.*$", ""));
+        assertThat(members.configuration("a").chains()).isEmpty();
+        assertThat(members.member("a").reload().changed()).isEmpty();
+        assertFirstWasNeverDropped();
+
+        members.commit(new Command.Seal(members.key()));
+        define(moved.withRemoved(true));
+        soon().untilAsserted(() -> assertThat(status().chains()).isEmpty());
+        assertThat(status().ready()).isTrue();
+        assertThat(status().unready()).isEmpty();
+
+        SimulatedValidator renamed = node(SECOND);
+        KeyId same = new KeyId(SECOND, members.key().publicKey());
+        define(definition(same, null, address(renamed), null));
+        enrol(same);
+        members.stop("a");
+        Files.delete(file("a").resolveSibling("secrets/kms-identity.key"));
+        members.start(List.of("a"));
+        connect(renamed);
+        assertThat(signs(renamed)).isTrue();
+        assertThat(file("a").resolveSibling("secrets/kms-identity.key")).exists();
+    }
+
+    @Test
+    void fileAddsAUnixSocketToAChainWithAPushedKey() throws Exception {
+        start(1, false);
+        Path socket = directory.resolve("n");
+        SimulatedValidator second = node(SECOND, UnixDomainSocketAddress.of(socket));
+        edit("a", text -> text + "\n[[chain]]\nid = \"second-1\"\nin_cluster = true\n[[validator]]\n"
+                + "chain_id = \"second-1\"\naddr = \"unix://" + socket + "\"\n");
+        members.member("a").reload();
+        keyFiles.create(pushedFile("a"), seed);
+
+        define(definition(key, null, List.of(), null));
+        assertThat(links(SECOND)).isZero();
+        enrol(key);
+
+        connect(second);
+        assertThat(signs(second)).isTrue();
+        assertFirstWasNeverDropped();
+    }
+
+    @Test
+    void furtherThresholdChainsAreAddedByReloadOneMemberAfterAnother() throws Exception {
+        start(3, true);
+        SimulatedValidator second = node(SECOND);
+        SecretSeed offline = SecretSeed.random(random);
+        KeyId defined = new KeyId("third-1", offline.publicKey());
+        SimulatedValidator third = node(defined.chainId());
+        define(definition(defined, 2, address(third), null));
+        awaitDefinitionsApplied();
+        List<KeyShare> ofFile = Shares.split(seed.copy(), 2, 3, random);
+        List<KeyShare> ofDefined = Shares.split(offline.copy(), 2, 3, random);
+
+        for (int i = 0; i < 3; i++) {
+            String name = members.names().get(i);
+            writeShare(name, "second.share", ofFile.get(i));
+            writeShare(name, "third.share", ofDefined.get(i));
+            edit(name, text -> text + "\n[[chain]]\nid = \"second-1\"\n[[validator]]\nchain_id = \"second-1\"\naddr = \""
+                    + address(second).get(0) + "\"\n[[providers.threshold]]\nchain_ids = [\"second-1\"]\n"
+                    + "path = \"second.share\"\n[[providers.threshold]]\npath = \"third.share\"\n");
+            assertThat(members.member(name).reload().changed()).contains("keys: 3 in all");
+        }
+        enrol(key);
+        enrol(defined);
+
+        for (SimulatedValidator node : List.of(second, third)) {
+            connect(node);
+            soon().until(() -> signs(node));
+        }
+        assertFirstWasNeverDropped();
+    }
+
+    @Test
+    void membersWithDifferentIdentitiesForANoiseNodeAreNamedBeforeTheTakeOver() throws Exception {
+        start(3, false);
+        Path missing = file("b").resolveSibling("secrets/kms-identity.key");
+        Path original = Files.move(missing, missing.resolveSibling("moved"));
+
+        define(definition(key, null, List.of(NOISE), null));
+
+        soon().untilAsserted(() -> assertThat(status().verdict().warnings())
+                .anyMatch(warning -> warning.contains("admits only one identity key, but a has 12D3"))
+                .anyMatch(warning -> warning.contains("on member b: " + NOISE + " is not dialled")));
+        assertThat(missing).doesNotExist();
+
+        Files.delete(original);
+        for (String name : List.of("b", "c")) {
+            Files.copy(
+                    file("a").resolveSibling("secrets/kms-identity.key"),
+                    file(name).resolveSibling("secrets/kms-identity.key"),
+                    StandardCopyOption.REPLACE_EXISTING,
+                    StandardCopyOption.COPY_ATTRIBUTES);
+            members.member(name).reload();
+        }
+        soon().untilAsserted(() -> assertThat(status().verdict().warnings()).isEmpty());
+    }
+
+    private void start(int count, boolean shares) throws Exception {
+        observations = new ObservationFile(directory.resolve("observations.jsonl"));
+        first = node(FIRST);
+        members = shares
+                ? TestMembers.withShares(directory, address(first))
+                : new TestMembers(directory, count, address(first));
+        httpPort = FreePorts.take(1).get(0);
+        edit("a", text -> text.replace("127.0.0.1:0", "127.0.0.1:" + httpPort));
+        for (String name : members.names()) {
+            // A busy machine is to cause no elections.
+            edit(name, text -> count == 1 ? text : text.replace("profile = \"lan\"", "profile = \"continent\""));
+            Files.createDirectories(pushedFile(name).getParent());
+        }
+        members.start(members.names());
+        members.enrol();
+        members.finalizeUpgrade();
+        connectFirst();
+    }
+
+    /** Waits until the node is with the leader, so that no member yields it to a nearer one later. */
+    private void connectFirst() {
+        soon().until(() -> {
+            connect(first);
+            return signs(first) && holdsFirstNode(members.leader());
+        });
+        firstConnection = first.connection();
+    }
+
+    private boolean holdsFirstNode(String member) {
+        return status().chain(FIRST).orElseThrow().links().stream()
+                .anyMatch(link -> link.holder().equals(member) && link.state().equals("admitted"));
+    }
+
+    private void assertFirstWasNeverDropped() throws InterruptedException {
+        assertThat(signs(first)).isTrue();
+        assertThat(first.connection()).isEqualTo(firstConnection);
+    }
+
+    private void assertNothingIsRed() throws InterruptedException {
+        assertThat(signs(first)).isTrue();
+        soon().untilAsserted(() -> {
+            ClusterReport status = status();
+            assertThat(status.cause()).isNull();
+            assertThat(status.health().healthy()).isTrue();
+            assertThat(status.verdict().signing()).isTrue();
+            assertThat(status.verdict().warnings()).isEmpty();
+            assertThat(status.summary().headline()).startsWith("SIGNING: " + FIRST);
+        });
+    }
+
+    private static ChainDefinition definition(KeyId id, Integer threshold, List<String> validators, Long maxHeight) {
+        return new ChainDefinition(
+                id.chainId(),
+                id.publicKey().hex(),
+                threshold,
+                validators,
+                List.of(),
+                List.of(),
+                maxHeight,
+                false,
+                false,
+                false,
+                false,
+                false);
+    }
+
+    private void define(ChainDefinition chain) {
+        members.member("a").definitions().changeChain(chain.id(), before -> chain);
+    }
+
+    /** A change that changes nothing returns when the member has applied the newest definitions. */
+    private void awaitDefinitionsApplied() {
+        members.member("a").definitions().accepted().chains().values().forEach(chain -> members.names()
+                .forEach(name -> {
+                    Definitions own = members.member(name).definitions();
+                    soon().until(() -> own.accepted().chain(chain.id()).equals(Optional.of(chain)));
+                    own.changeChain(chain.id(), Optional::orElseThrow);
+                }));
+    }
+
+    private void enrol(KeyId id) throws Exception {
+        members.commit(new Command.Enrol(id, new Enrolment.NewChain(1)));
+    }
+
+    private SimulatedValidator node(String chain) throws IOException {
+        return node(chain, new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    }
+
+    private SimulatedValidator node(String chain, SocketAddress address) throws IOException {
+        NodeSettings settings = NodeSettings.defaults(chain, address, chain).withExtensions(false);
+        SimulatedValidator node = new SimulatedValidator(
+                settings.withTimings(settings.timings().withAttempts(2)), observations, random, Clock.systemUTC());
+        nodes.add(node);
+        node.listen(Duration.ZERO);
+        node.close();
+        return node;
+    }
+
+    private static void connect(SimulatedValidator node) {
+        soon().ignoreExceptionsInstanceOf(IOException.class).until(node::restart, Objects::nonNull);
+    }
+
+    private static List<String> address(SimulatedValidator node) {
+        return List.of("tcp://127.0.0.1:" + ((InetSocketAddress) node.address()).getPort());
+    }
+
+    private String address() {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+
+    /** Asks for a precommit at the node's next height. */
+    private boolean signs(SimulatedValidator node) throws InterruptedException {
+        long height = heights.merge(node, 1L, Long::sum);
+        Vote vote = new Vote(Step.PRECOMMIT.messageType(), height, 0, StatusScene.BLOCK, Instant.EPOCH, ByteString.EMPTY);
+        return node.signVote(vote) instanceof SigningOutcome.Signed;
+    }
+
+    private Path file(String member) {
+        return members.configuration(member).file();
+    }
+
+    private void edit(String member, UnaryOperator<String> change) throws IOException {
+        Path file = file(member);
+        Files.writeString(file, change.apply(Files.readString(file)));
+    }
+
+    private Path pushedFile(String member) {
+        return PushedKeys.directory(members.configuration(member)).resolve(address() + ".key");
+    }
+
+    private void writeShare(String member, String name, KeyShare share) throws Exception {
+        new SecretFile(ProcessGroups.ofThisProcess())
+                .create(
+                        file(member).resolveSibling(name),
+                        ShareFile.of(share.publicKey(), 2, List.of(share), Optional.empty(), random)
+                                .encode());
+    }
+
+    private ClusterReport status() {
+        try (AdminClient client =
+                new AdminClient(members.configuration("a").admin().socket())) {
+            return client.get("/api/status", ClusterReport.class);
+        }
+    }
+
+    private ChainStatus line(String chain, ChainState state) {
+        return soon().until(() -> status().chain(chain).orElseThrow(), line -> line.chainState() == state);
+    }
+
+    private long links(String chain) {
+        return status().answering().stream()
+                .flatMap(member -> member.facts().links().stream())
+                .filter(link -> link.chainId().equals(chain))
+                .count();
+    }
+
+    private String metrics() throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + httpPort + "/metrics");
+        return HttpClient.newHttpClient()
+                .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                .body();
+    }
+}
