@@ -420,6 +420,15 @@ public final class RatisClusterMember implements ClusterMember {
         return clients.status(to, request, deadline);
     }
 
+    /**
+     * As {@link #callStatus}, for a secret: on a connection of its own, whose handshake fails unless the other member shows
+     * the certificate with this fingerprint.
+     */
+    public CompletableFuture<byte[]> callStatusOfCertificate(
+            MemberSettings.Member to, String fingerprint, byte[] request, Duration deadline) {
+        return clients.statusOfCertificate(to, fingerprint, request, deadline);
+    }
+
     @Override
     public Set<MemberId> membersUnableToCall() {
         return hello.membersUnableToCall();

@@ -211,6 +211,22 @@ public final class PeerClients implements AutoCloseable {
         return call(to, PeerMethods.STATUS, request, deadline);
     }
 
+    /** See {@code RatisClusterMember.callStatusOfCertificate}. */
+    public CompletableFuture<byte[]> statusOfCertificate(
+            MemberSettings.Member to, String fingerprint, byte[] request, Duration deadline) {
+        if (silence.isOn()) {
+            return CompletableFuture.failedFuture(new PeerCallException("this member is silent for a drill", null));
+        }
+        try {
+            HostPort port = new HostPort(to.host(), to.peerPort());
+            PeerChannel own =
+                    new PeerChannel(to.id().toString(), port, tls.forChannelTo(to.id(), fingerprint), executor, timer);
+            return own.call(PeerMethods.STATUS, request, deadline).whenComplete((reply, failure) -> own.end());
+        } catch (SSLException e) {
+            return CompletableFuture.failedFuture(new PeerCallException("no channel to " + to.id(), e));
+        }
+    }
+
     /** Sends a hello request: see {@code consensus.hello}. */
     public CompletableFuture<byte[]> hello(MemberId to, byte[] request, Duration deadline) {
         return call(to, PeerMethods.HELLO, request, deadline);

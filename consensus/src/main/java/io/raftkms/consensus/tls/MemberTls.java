@@ -223,6 +223,13 @@ public final class MemberTls implements MemberCertificates {
         return forChannel(keys, trusting(member::equals));
     }
 
+    /** As {@link #forChannelTo(MemberId)}, but it accepts only the certificate with this fingerprint. */
+    public SslContext forChannelTo(MemberId member, String fingerprint) throws SSLException {
+        Predicate<X509Certificate> accepted = ofMember(member::equals)
+                .and(certificate -> CertificateFacts.of(certificate).fingerprint().equals(fingerprint));
+        return forChannel(keys, new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused));
+    }
+
     static SslContext forChannel(ReplaceableKey keys, ClusterTrust trust) throws SSLException {
         SslContextBuilder builder =
                 SslContextBuilder.forClient().keyManager(keys).trustManager(trust);

@@ -31,6 +31,7 @@ final class Readers {
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.service.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
+            entry("signer.cli.chain.KeyPush", "an answer from the terminal, compared as text"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry("signer.cli.connection.TmkmsStateFiles", "hands the bytes to StateFile"),
             entry("signer.cli.state.GivenStateFiles", "hands the bytes to StateFile"),

@@ -7,5 +7,5 @@ import picocli.CommandLine.Command;
 @Command(
         name = "chain",
         description = "Add, change and remove the chains that the cluster signs for.",
-        subcommands = {})
+        subcommands = {ChainPushCommand.class})
 public final class ChainCommand extends CommandGroup {}

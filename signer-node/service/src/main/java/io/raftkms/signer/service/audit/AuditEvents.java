@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.audit;
 
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.ConsensusPublicKey;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
@@ -174,6 +176,16 @@ final class AuditEvents {
     static AuditEvent forwarded(String from, String path) {
         return (chain, alarm) ->
                 chain.append("forwarded", fields().put("from", from).put("command", path));
+    }
+
+    /** A key or a share left or reached this member. */
+    static AuditEvent keyPushed(String action, String other, ConsensusPublicKey key, String detail) {
+        return (chain, alarm) -> chain.append(
+                "push",
+                fields().put("action", action)
+                        .put("peer", other)
+                        .put("address", ConsensusAddress.of(key).hex())
+                        .put("detail", text(detail)));
     }
 
     /** A link has a verified signature for its node. */

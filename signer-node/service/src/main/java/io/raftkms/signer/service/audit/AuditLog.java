@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.audit;
 
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.DaemonThreads;
@@ -151,6 +152,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
      */
     public void forwarded(MemberId from, String path) {
         record(AuditEvents.forwarded(from.name(), path));
+    }
+
+    /** Records that this member has sent, stored or refused a pushed key. */
+    public void keyPushed(String action, MemberId other, ConsensusPublicKey key, String detail) {
+        record(AuditEvents.keyPushed(action, other.name(), key, detail));
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.signer.service.api.KeyPushReport;
+import io.raftkms.signer.service.api.KeyPushRequest;
+import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AnswersReport;
@@ -171,6 +175,13 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<DefineChainRequest, DefineChainReport> DEFINE_CHAIN =
             command("/v1/chains/define", DefineChainRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
 
+    /** Changes nothing. */
+    public static final AdminRoute<KeyHoldersRequest, KeyHoldersReport> KEY_HOLDERS =
+            command("/v1/keys/holders", KeyHoldersRequest.class, KeyHoldersReport.class, ForwardedBy.NOBODY);
+
+    public static final AdminRoute<KeyPushRequest, KeyPushReport> PUSH_KEYS =
+            command("/v1/keys/push", KeyPushRequest.class, KeyPushReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<SharesRequest, SharesReport> REFRESH_SHARES =
             command("/v1/shares/refresh", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
@@ -220,6 +231,8 @@ public record AdminRoute<Q, R>(
             FIRST_UPGRADE,
             DEFINITIONS,
             DEFINE_CHAIN,
+            KEY_HOLDERS,
+            PUSH_KEYS,
             REFRESH_SHARES,
             REPAIR_SHARE,
             ACCEPT_LOWERING,

@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.service.api.KeyHolding;
+import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
@@ -61,6 +64,10 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code SiteDrills}
  * <tr><td>{@link #SHARES}<td>{@code "threshold\n"}<td>protobuf {@link Call}<td>the marker and protobuf {@link Reply}<td>a
  *     voter with keys<td>a refusal<td>{@link ThresholdKeys}
+ * <tr><td>{@link #HELD_KEYS}<td>{@code "held-keys "}<td>{@link AskedKeys}<td>{@link HeldKeys}<td>a voter with keys<td>a
+ *     refusal<td>{@code KeyReceiver}
+ * <tr><td>{@link #GIVE_KEYS}<td>{@code "give-keys "}<td>{@link GivenKeys}<td>{@link TakenKeys}<td>a voter with keys<td>a
+ *     refusal<td>{@code KeyReceiver}
  * <tr><td>{@link #DEFINE}<td>{@code "define "}<td>a log entry<td>{@link DefineReply}<td>a voter with keys<td>a refusal
  *     <td>{@code Definitions}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
@@ -124,6 +131,24 @@ public final class PeerCalls {
     /** Declared in the signing core, which cannot depend on this table. */
     public static final PeerCall<Call, Reply> SHARES = ThresholdKeys.CALL;
 
+    /** Asks which of some keys a member has. The reply has no secret. */
+    public static final PeerCall<AskedKeys, HeldKeys> HELD_KEYS = new PeerCall<>(
+            "held keys",
+            Marker.beforeBody("held-keys "),
+            jsonObject(AskedKeys.class),
+            json(HeldKeys.class),
+            Right.voterWithKeys(caller -> new HeldKeys(List.of(), false, "it takes keys only from a voter with keys")),
+            new HeldKeys(List.of(), false, "it cannot read the request"));
+
+    /** Gives a member keys. No call fetches a key. */
+    public static final PeerCall<GivenKeys, TakenKeys> GIVE_KEYS = new PeerCall<>(
+            "gift of keys",
+            Marker.beforeBody("give-keys "),
+            jsonObject(GivenKeys.class),
+            json(TakenKeys.class),
+            Right.voterWithKeys(caller -> new TakenKeys(List.of("it takes keys only from a voter with keys"))),
+            new TakenKeys(List.of("it cannot read the request")));
+
     /** Asks the leader to append a definition that the caller has signed. The leader may be a witness. */
     public static final PeerCall<Command.Define, DefineReply> DEFINE = new PeerCall<>(
             "definition",
@@ -143,7 +168,7 @@ public final class PeerCalls {
 
     /** The calls in the order of the table. */
     public static final List<PeerCall<?, ?>> ALL =
-            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, DEFINE, COMMAND);
+            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, HELD_KEYS, GIVE_KEYS, DEFINE, COMMAND);
 
     private PeerCalls() {}
 
@@ -172,6 +197,31 @@ public final class PeerCalls {
     /** @param refusal why the member does not agree; null from older programs, which answer with their facts */
     public record DrillReply(boolean agreed, String refusal) {}
 
+    /** @param publicKeys in hex */
+    public record AskedKeys(List<String> publicKeys) {
+        public AskedKeys {
+            publicKeys = publicKeys.stream()
+                    .map(hex -> ConsensusPublicKey.ofHex(String.valueOf(hex)).hex())
+                    .toList();
+        }
+    }
+
+    /**
+     * @param holdings null from older programs, which answer with their facts
+     * @param encrypts whether the member stores pushed keys encrypted
+     * @param refusal why it stores no key now; null if it does
+     */
+    public record HeldKeys(List<KeyHolding> holdings, boolean encrypts, String refusal) {}
+
+    public record GivenKeys(List<KeyGift> gifts) {
+        public GivenKeys {
+            gifts = List.copyOf(gifts);
+        }
+    }
+
+    /** @param refusals empty if every key is stored; null from older programs */
+    public record TakenKeys(List<String> refusals) {}
+
     /**
      * @param taken whether the ledger has the definition now; if not, the caller may try again
      * @param refusal why it never will; null otherwise
@@ -195,6 +245,12 @@ public final class PeerCalls {
 
     private static <T> Codec<T> json(Class<T> type) {
         return new Codec<>(AdminJson::bytes, bytes -> AdminJson.read(bytes, type));
+    }
+
+    /** Also refuses the JSON value null. */
+    private static <T> Codec<T> jsonObject(Class<T> type) {
+        return new Codec<>(AdminJson::bytes, bytes -> Optional.ofNullable(AdminJson.read(bytes, type))
+                .orElseThrow(() -> new IllegalArgumentException("it is empty")));
     }
 
     private static byte[] ascii(String text) {

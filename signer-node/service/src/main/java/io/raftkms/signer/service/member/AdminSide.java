@@ -39,12 +39,12 @@ final class AdminSide {
     private AdminSide() {}
 
     /** @throws CommandException if the socket or the port cannot be opened */
-    static void open(Startup startup, MemberParts parts, StatusParts status, Supplier<ReloadReport> reload) {
+    static void open(Startup startup, MemberParts parts, StatusParts status, RouteGroup keyPush, Supplier<ReloadReport> reload) {
         Vertx vertx = AdminServer.vertx();
         startup.open()
                 .onClose(() ->
                         vertx.close().toCompletionStage().toCompletableFuture().get(CLOSE_SECONDS, TimeUnit.SECONDS));
-        List<RouteGroup> handlers = handlers(startup, parts, status, reload);
+        List<RouteGroup> handlers = handlers(startup, parts, status, keyPush, reload);
         AdminServer admin = startup.open().add(AdminServer.of(vertx, status.view(), startup.metrics(), handlers));
         listen(admin, startup.configuration());
     }
@@ -63,7 +63,7 @@ final class AdminSide {
     }
 
     private static List<RouteGroup> handlers(
-            Startup startup, MemberParts parts, StatusParts status, Supplier<ReloadReport> reload) {
+            Startup startup, MemberParts parts, StatusParts status, RouteGroup keyPush, Supplier<ReloadReport> reload) {
         ClusterParts cluster = parts.cluster();
         RatisClusterMember member = cluster.member();
         String clusterId = cluster.settings().clusterId();
@@ -100,6 +100,7 @@ final class AdminSide {
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
                 new GroupCommands(member, view, cluster.shares().status()::whyNeeded),
                 new ThresholdCommands(cluster.shares()),
+                keyPush,
                 links.revoked(),
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),

@@ -93,7 +93,7 @@ public final class RunningMember implements AutoCloseable {
         StatusParts status = StatusParts.publish(startup, parts, loaded.secrets());
         ChainUpdates updates = new ChainUpdates(loaded, parts, startup.metrics());
         reload = new MemberReload(startup.configuration(), loaded, parts, updates, logLevel);
-        AdminSide.open(startup, parts, status, this::reload);
+        AdminSide.open(startup, parts, status, KeyPushParts.serve(startup, loaded, parts), this::reload);
 
         links.dial(startup, cluster);
         updates.start(open);

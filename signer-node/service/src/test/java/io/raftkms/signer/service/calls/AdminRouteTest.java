@@ -41,6 +41,8 @@ class AdminRouteTest {
                 POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
                 POST /v1/chains/define DefineChainRequest DefineChainReport SOCKET NOBODY
+                POST /v1/keys/holders KeyHoldersRequest KeyHoldersReport SOCKET NOBODY
+                POST /v1/keys/push KeyPushRequest KeyPushReport SOCKET NOBODY
                 POST /v1/shares/refresh SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/repair SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/accept-lowering LoweringRequest SharesReport SOCKET NOBODY

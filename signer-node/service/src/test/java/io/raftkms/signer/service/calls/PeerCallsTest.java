@@ -68,6 +68,10 @@ class PeerCallsTest {
                 .isEqualTo("drill {\n  \"drill\" : \"1\",\n  \"site\" : \"fra\",\n  \"members\" : [ \"c\" ],\n"
                         + "  \"seconds\" : 30,\n  \"begin\" : true\n}");
         assertThat(sent(PeerCalls.SHARES, SHARE_CALL)).isEqualTo("threshold\n" + text(SHARE_CALL.toByteArray()));
+        assertThat(sent(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of())))
+                .isEqualTo("held-keys {\n  \"public_keys\" : [ ]\n}");
+        assertThat(sent(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of())))
+                .isEqualTo("give-keys {\n  \"gifts\" : [ ]\n}");
         assertThat(sent(PeerCalls.COMMAND, command("/v1/pause")))
                 .isEqualTo("command {\n  \"path\" : \"/v1/pause\",\n  \"body\" : \"e30=\"\n}");
         assertThat(sent(PeerCalls.DEFINE, DEFINE)).isEqualTo("define " + text(CommandCodec.encode(DEFINE)));
@@ -106,6 +110,8 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of()))).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of()))).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/pause"))).containsExactly(VOTER, LISTENER, WITNESS);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/state/export"))).containsExactly(VOTER, LISTENER);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/resume"))).containsExactly(VOTER);

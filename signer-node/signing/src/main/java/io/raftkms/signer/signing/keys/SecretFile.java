@@ -1,5 +1,8 @@
 package io.raftkms.signer.signing.keys;
 
+import java.nio.channels.ReadableByteChannel;
+import java.nio.channels.Channels;
+import java.io.InputStream;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.FileOwner;
@@ -101,7 +104,24 @@ public final class SecretFile {
 
     /** As {@link #read}, but does not check who else has access. For a file that a private one is about to replace. */
     public <T> T readUnchecked(Path file, FileKind kind, SecretFormat<T> format) throws KeyFaultException {
-        byte[] content = content(file, kind);
+        return parsedText(file, content(file, kind), format);
+    }
+
+    /**
+     * Reads a secret from a stream, such as standard input.
+     *
+     * @param name stands for the stream in messages
+     */
+    public static <T> T read(InputStream in, Path name, FileKind kind, SecretFormat<T> format)
+            throws KeyFaultException {
+        try {
+            return parsedText(name, content(Channels.newChannel(in), name, kind), format);
+        } catch (IOException e) {
+            throw unreadable(name, e);
+        }
+    }
+
+    private static <T> T parsedText(Path file, byte[] content, SecretFormat<T> format) throws KeyFaultException {
         byte[] plain = SavedText.plain(content);
         Arrays.fill(content, (byte) 0);
         return parsed(file, plain, format);
@@ -205,9 +225,18 @@ public final class SecretFile {
 
     private static byte[] content(Path file, FileKind kind) throws KeyFaultException {
         requireRegular(file);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return content(channel, file, kind);
+        } catch (IOException e) {
+            throw unreadable(file, e);
+        }
+    }
+
+    private static byte[] content(ReadableByteChannel channel, Path file, FileKind kind)
+            throws IOException, KeyFaultException {
         // One byte more than the limit is enough to see that the file is too large.
         byte[] buffer = new byte[kind.maxBytes() + 1];
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+        try {
             ByteBuffer target = ByteBuffer.wrap(buffer);
             int read = 0;
             while (read >= 0 && target.hasRemaining()) {
@@ -219,8 +248,6 @@ public final class SecretFile {
                         file + " has more than " + kind.maxBytes() + " bytes, too many for a " + kind);
             }
             return Arrays.copyOf(buffer, target.position());
-        } catch (IOException e) {
-            throw unreadable(file, e);
         } finally {
             Arrays.fill(buffer, (byte) 0);
         }

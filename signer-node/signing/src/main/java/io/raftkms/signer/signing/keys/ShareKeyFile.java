@@ -67,6 +67,10 @@ public final class ShareKeyFile {
         }
     }
 
+    public Path path() {
+        return path;
+    }
+
     public ConsensusPublicKey publicKey() {
         return content.publicKey();
     }

@@ -1,0 +1,53 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms chain push}. */
+@Command(
+        name = "push",
+        description = {
+            "Send this member's whole keys to the members that lack them, such as a new member.",
+            "Shares are never sent. For a threshold key, the command prepares the member and prints the commands that repair"
+                    + " its share."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "every member has the whole keys that are in files here",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.KEY + "not confirmed, or a member is unreachable or refuses: repeat the command",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "the cluster does not define a chain"
+        })
+final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "Send only the keys of these chains (default: all).")
+    private List<String> chains;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    ChainPushCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected KeyPush.Result run(ChainClient cluster) {
+        return new KeyPush(cluster.connection(), err(), yes).complete(chains, dryRun(), partly -> {
+            partly.print(err());
+            err().flush();
+        });
+    }
+
+    @Override
+    protected void print(KeyPush.Result result, PrintWriter out) {
+        if (result.repairs().isEmpty() && result.members().stream().allMatch(one -> one.keys().isEmpty())) {
+            out.println("There is no key to send.");
+        }
+        result.print(out);
+    }
+}

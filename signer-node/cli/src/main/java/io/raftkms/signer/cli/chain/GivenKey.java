@@ -1,0 +1,169 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.FileFormatException;
+import io.raftkms.protocol.files.FileKind;
+import io.raftkms.protocol.files.HorcruxShardFile;
+import io.raftkms.protocol.files.ImportedKey;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+/**
+ * A chain's key as the operator gives it: a whole key, which may be split; this member's own share; or only the public key.
+ * Closing wipes the whole key. The factories fail with {@link CommandException}.
+ */
+public final class GivenKey implements AutoCloseable {
+    private static final Path STANDARD_INPUT = Path.of("standard input");
+
+    /** What is in a file; one component is not null. */
+    private record Content(SecretSeed seed, EncryptedKeyFile encrypted, ShareFile shares, KeyShare shard) {}
+
+    private final ConsensusPublicKey publicKey;
+    private final Integer threshold;
+    private final Optional<SecretSeed> seed;
+    private final Optional<KeyShare> share;
+    private final boolean piped;
+
+    private GivenKey(
+            ConsensusPublicKey publicKey,
+            Integer threshold,
+            Optional<SecretSeed> seed,
+            Optional<KeyShare> share,
+            boolean piped) {
+        if (threshold != null && publicKey.type() != KeyType.ED25519) {
+            seed.ifPresent(SecretSeed::destroy);
+            throw new CommandException(
+                    MessageCode.KEY_TYPE_UNSUPPORTED,
+                    "only Ed25519 keys have shares, and this is a " + publicKey.type() + " key",
+                    "Leave out --threshold.");
+        }
+        this.publicKey = publicKey;
+        this.threshold = threshold;
+        this.seed = seed;
+        this.share = share;
+        this.piped = piped;
+    }
+
+    /** @param threshold null for a whole key */
+    public static GivenKey named(ConsensusPublicKey key, Integer threshold) {
+        return new GivenKey(key, threshold, Optional.empty(), Optional.empty(), false);
+    }
+
+    /** @param seed belongs to the result */
+    public static GivenKey whole(SecretSeed seed) {
+        return new GivenKey(seed.publicKey(), null, Optional.of(seed), Optional.empty(), false);
+    }
+
+    /**
+     * Reads a key in any form, a share file, or a shard of Horcrux. It asks for the passphrase of an encrypted file.
+     *
+     * @param threshold null unless a whole key is to be split, or the file is a shard
+     */
+    public static GivenKey ofFile(Path file, Integer threshold) {
+        try {
+            Content content = SecretFile.ofThisProcess()
+                    .readUnchecked(file, FileKind.CONSENSUS_KEY, bytes -> parse(bytes, threshold));
+            return open(file, content, threshold, false);
+        } catch (KeyFaultException e) {
+            throw new CommandException(List.of(e.failure()));
+        }
+    }
+
+    static GivenKey ofStandardInput(InputStream in, Integer threshold) {
+        try {
+            Content content = SecretFile.read(in, STANDARD_INPUT, FileKind.CONSENSUS_KEY, bytes -> parse(bytes, threshold));
+            return open(STANDARD_INPUT, content, threshold, true);
+        } catch (KeyFaultException e) {
+            throw new CommandException(List.of(e.failure()));
+        }
+    }
+
+    private static Content parse(byte[] bytes, Integer threshold) throws FileFormatException {
+        if (EncryptedKeyFile.isEncryptedKey(bytes)) {
+            return new Content(null, EncryptedKeyFile.parse(bytes), null, null);
+        }
+        if (ShareFile.isShareFile(bytes)) {
+            return new Content(null, null, ShareFile.parse(bytes), null);
+        }
+        if (HorcruxShardFile.isShard(bytes)) {
+            if (threshold == null) {
+                throw new CommandException(
+                        MessageCode.USAGE, "the key is a shard of Horcrux: give --threshold, as in its config.yaml");
+            }
+            return new Content(null, null, null, HorcruxShardFile.parse(bytes, threshold));
+        }
+        return new Content(ImportedKey.parse(bytes, false), null, null, null);
+    }
+
+    private static GivenKey open(Path name, Content content, Integer threshold, boolean piped)
+            throws KeyFaultException {
+        Passphrases passphrases = Passphrases.storedOrTyped(SecretFile.ofThisProcess());
+        if (content.shares() == null && content.shard() == null) {
+            SecretSeed seed = content.seed() != null
+                    ? content.seed()
+                    : passphrases.open(name, content.encrypted(), Optional.empty());
+            return new GivenKey(seed.publicKey(), threshold, Optional.of(seed), Optional.empty(), piped);
+        }
+        KeyShare share = content.shard() != null ? content.shard() : onlyShare(name, content.shares(), passphrases);
+        if (threshold != null && threshold != share.threshold()) {
+            throw new CommandException(MessageCode.USAGE, name + " has a share with threshold " + share.threshold());
+        }
+        return new GivenKey(share.publicKey(), share.threshold(), Optional.empty(), Optional.of(share), piped);
+    }
+
+    private static KeyShare onlyShare(Path name, ShareFile file, Passphrases passphrases) throws KeyFaultException {
+        try {
+            List<KeyShare> shares = file.shares(
+                    file.salt().isPresent()
+                            ? Optional.of(passphrases.unlock(name, file, Optional.empty()))
+                            : Optional.empty());
+            if (shares.size() != 1) {
+                throw new KeyFaultException(
+                        MessageCode.KEY_DAMAGED,
+                        name + (shares.isEmpty() ? " has no share" : " is in the middle of a refresh"),
+                        "Give a file with one share, or name the key with --public-key.");
+            }
+            return shares.get(0);
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(name, e);
+        }
+    }
+
+    public ConsensusPublicKey publicKey() {
+        return publicKey;
+    }
+
+    /** Null for a whole key. */
+    public Integer threshold() {
+        return threshold;
+    }
+
+    Optional<SecretSeed> seed() {
+        return seed;
+    }
+
+    Optional<KeyShare> share() {
+        return share;
+    }
+
+    /** Whether standard input was used for the key, so that it cannot carry an answer. */
+    boolean piped() {
+        return piped;
+    }
+
+    @Override
+    public void close() {
+        seed.ifPresent(SecretSeed::destroy);
+    }
+}

@@ -1,0 +1,94 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.cli.console.Environment;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HexFormat;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** The options with which a command gets a chain's key. */
+public final class KeyOptions {
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec spec;
+
+    @Option(
+            names = "--key",
+            paramLabel = "FILE",
+            description = "Send this key to the members: a priv_validator_key.json or a key file; - reads standard input."
+                    + " A share file or a shard of Horcrux is stored only on this member.")
+    private Path file;
+
+    @Option(
+            names = "--public-key",
+            paramLabel = "KEY",
+            description = "Send nothing, and name a key that the members have in a device or as shares; in hex or base64.")
+    private String publicKey;
+
+    @Option(
+            names = "--threshold",
+            paramLabel = "T",
+            description = "Sign with shares, any T of them together. With a whole key, split it here and send each member"
+                    + " its own share; all members with keys must be running.")
+    private Integer threshold;
+
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
+    private boolean yes;
+
+    public boolean isGiven() {
+        return file != null || publicKey != null;
+    }
+
+    public boolean yes() {
+        return yes;
+    }
+
+    /** Null without {@code --threshold}. */
+    public Integer threshold() {
+        return threshold;
+    }
+
+    /**
+     * Reads the key, which the caller closes.
+     *
+     * @throws CommandException if the file cannot be used
+     */
+    public GivenKey read(Environment environment) {
+        require(isGiven(), "give the key with --key, or name it with --public-key");
+        require(file == null || publicKey == null, "give either --key or --public-key");
+        require(
+                threshold == null || (threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX),
+                "--threshold is 2 to " + KeyShare.HIGHEST_INDEX);
+        if (publicKey != null) {
+            return GivenKey.named(parsedPublicKey(), threshold);
+        }
+        return file.toString().equals("-")
+                ? GivenKey.ofStandardInput(System.in, threshold)
+                : GivenKey.ofFile(environment.path(file), threshold);
+    }
+
+    /** No message repeats the text, which may be a private key by mistake. */
+    private ConsensusPublicKey parsedPublicKey() {
+        String text = publicKey.strip();
+        try {
+            return ConsensusPublicKey.ofHex(
+                    text.matches("[0-9A-Fa-f]+")
+                            ? text
+                            : HexFormat.of().formatHex(Base64.getDecoder().decode(text)));
+        } catch (IllegalArgumentException e) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--public-key is a public key in hexadecimal or base64, as raftkms softsign show prints it");
+        }
+    }
+
+    private void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new ParameterException(spec.commandLine(), otherwise);
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.api.KeyHoldersRequest;
+import io.raftkms.signer.service.api.KeyPushRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.RandomAccessFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
+import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
+import io.raftkms.signer.cli.chain.PushPlan.Item;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.cli.console.Text;
+
+/**
+ * Pushes keys through the member of this host: lists the receivers with their fingerprints, asks the operator, and has the
+ * member send the keys. Every method fails with {@link CommandException}, and can then be repeated.
+ */
+public final class KeyPush {
+    private static final TerminalQuestion QUESTION = new TerminalQuestion(MessageCode.KEY_PUSH_NOT_CONFIRMED, "--yes");
+    private static final String PROMPT = "Type yes to send: ";
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+    /** Below the limit of the admin socket. */
+    private static final int REQUEST_BYTES = 200_000;
+
+    /**
+     * @param members the voters that are no witnesses
+     * @param repairs commands that give members their missing shares
+     * @param notes sentences for the operator
+     */
+    public record Result(boolean dryRun, List<Receiver> members, List<Repair> repairs, List<String> notes) {
+        /** Names of the members that may lack keys. */
+        public List<String> unreachable() {
+            return members.stream()
+                    .filter(one -> one.unreachable() != null)
+                    .map(Receiver::name)
+                    .toList();
+        }
+
+        public void print(PrintWriter out) {
+            for (Receiver member : members) {
+                if (member.unreachable() != null) {
+                    out.println(member.name() + " is unreachable and got no key. Repeat this command when it runs.");
+                } else if (!member.keys().isEmpty()) {
+                    out.println(member.name() + (dryRun ? " would store " : " has stored ")
+                            + Text.counted(member.keys().size(), "key file") + (member.encrypted() ? ", encrypted." : ", not encrypted."));
+                }
+            }
+            for (Repair repair : repairs) {
+                out.println(repair.member() + " lacks shares, which are never sent. Run " + repair.threshold()
+                        + " of these commands within 15 minutes, each on its own member:");
+                repair.commands().forEach((name, command) -> out.println("  on " + name + ": " + command));
+            }
+        }
+    }
+
+    /**
+     * @param fingerprint null if the member is unreachable
+     * @param keys addresses of the keys that it has stored now, or would store in a dry run
+     * @param unreachable the cause; null if it answered
+     */
+    public record Receiver(
+            String name, String address, String fingerprint, boolean encrypted, List<String> keys, String unreachable) {}
+
+    /** @param commands by the name of the member on which each runs; as many as the threshold are needed */
+    public record Repair(String member, int threshold, Map<String, String> commands) {}
+
+    private final MemberConnection connection;
+    private final PrintWriter err;
+    private final boolean yes;
+
+    /**
+     * @param err for the list of receivers
+     * @param yes whether the operator has confirmed in advance
+     */
+    public KeyPush(MemberConnection connection, PrintWriter err, boolean yes) {
+        this.connection = connection;
+        this.err = err;
+        this.yes = yes;
+    }
+
+    /** Gives the members these keys. A member that is unreachable is no failure unless a key is split. */
+    public Result give(List<GivenKey> keys, boolean dryRun) {
+        List<String> publicKeys = keys.stream().map(key -> key.publicKey().hex()).toList();
+        try (PushPlan plan = plan(new KeyHoldersRequest(publicKeys, List.of()))) {
+            keys.forEach(plan::add);
+            requireNone(refusals(plan), "Nothing was sent. Fix this, and repeat the command.");
+            Result result = confirmAndSend(plan, dryRun, keys.stream().anyMatch(GivenKey::piped));
+            requireNone(plan.problems(), null);
+            return result;
+        }
+    }
+
+    /**
+     * Gives the members the keys that they lack, from this member's own files.
+     *
+     * @param chains null for all
+     * @param partly gets the result before a failure, if only some keys could be sent
+     */
+    Result complete(List<String> chains, boolean dryRun, Consumer<Result> partly) {
+        try (PushPlan plan = plan(new KeyHoldersRequest(List.of(), chains))) {
+            plan.report().chains().forEach(plan::add);
+            plan.problems().addAll(refusals(plan));
+            plan.items().removeIf(item -> item.to().refusal() != null);
+            int known = plan.problems().size();
+            Result result = confirmAndSend(plan, dryRun, false);
+            boolean allSent = plan.problems().size() == known;
+            plan.report().holders().stream()
+                    .filter(one -> one.unreachable() != null)
+                    .forEach(one -> plan.problems().add(one.name() + " is unreachable: " + one.unreachable()));
+            if (allSent && !plan.problems().isEmpty()) {
+                partly.accept(result);
+            }
+            requireNone(plan.problems(), null);
+            return result;
+        }
+    }
+
+    private PushPlan plan(KeyHoldersRequest request) {
+        return new PushPlan(connection.call(AdminRoute.KEY_HOLDERS, request));
+    }
+
+    private static List<String> refusals(PushPlan plan) {
+        return plan.items().stream()
+                .map(Item::to)
+                .filter(holder -> holder.refusal() != null)
+                .map(holder -> holder.name() + " refuses: " + holder.refusal())
+                .distinct()
+                .toList();
+    }
+
+    private Result confirmAndSend(PushPlan plan, boolean dryRun, boolean piped) {
+        if (!plan.items().isEmpty()) {
+            list(plan);
+        }
+        plan.notes().forEach(err::println);
+        err.flush();
+        if (!dryRun && !plan.items().isEmpty()) {
+            if (!yes) {
+                confirm(piped);
+            }
+            send(plan);
+        }
+        List<Receiver> members = plan.report().holders().stream()
+                .map(one -> new Receiver(
+                        one.name(),
+                        one.address(),
+                        one.fingerprint(),
+                        one.encrypts(),
+                        itemsOf(one, plan.items()).stream().map(Item::address).toList(),
+                        one.unreachable()))
+                .toList();
+        return new Result(dryRun, members, repairs(plan), List.copyOf(plan.notes()));
+    }
+
+    private void list(PushPlan plan) {
+        List<String> keys = plan.items().stream()
+                .map(item -> item.address() + (item.chain() == null ? "" : " (" + item.chain() + ")"))
+                .distinct()
+                .toList();
+        err.println((keys.size() == 1 ? "Key: " : "Keys:\n  ") + String.join("\n  ", keys));
+        Table table = new Table("%-6s  %-7s  %-4s  %-9s  %s", "member", "address", "gets", "encrypted", "certificate (SHA-256)");
+        for (Holder holder : plan.report().holders()) {
+            List<Item> items = itemsOf(holder, plan.items());
+            String gets = items.isEmpty() ? "nothing" : items.size() == 1 ? items.get(0).what() : Text.counted(items.size(), "key");
+            table.row(
+                    holder.name(),
+                    holder.address(),
+                    gets,
+                    items.isEmpty() ? null : holder.encrypts() ? "yes" : "no",
+                    holder.unreachable() == null ? holder.fingerprint() : "unreachable");
+        }
+        table.print(err);
+    }
+
+    /** Java has no console if standard input is a pipe, although the operator may have a terminal. */
+    private void confirm(boolean piped) {
+        if (!piped) {
+            QUESTION.require("yes", PROMPT, "yes");
+            return;
+        }
+        String answer;
+        try (RandomAccessFile terminal = new RandomAccessFile("/dev/tty", "rw")) {
+            terminal.writeBytes(PROMPT);
+            answer = terminal.readLine();
+        } catch (IOException e) {
+            throw new CommandException(
+                    QUESTION.unconfirmed(), "there is no terminal to ask on, and --yes was not given");
+        }
+        if (!"yes".equals(answer)) {
+            throw new CommandException(QUESTION.unconfirmed(), "the answer was not yes");
+        }
+    }
+
+    private void send(PushPlan plan) {
+        List<Item> part = new ArrayList<>();
+        int bytes = 0;
+        try (AdminClient member = new AdminClient(connection.configuration().admin().socket())) {
+            for (Item item : plan.items()) {
+                int size = size(item);
+                if (bytes + size > REQUEST_BYTES) {
+                    send(member, plan, part);
+                    part.clear();
+                    bytes = 0;
+                }
+                part.add(item);
+                bytes += size;
+            }
+            send(member, plan, part);
+        }
+    }
+
+    /** An upper bound of its JSON. */
+    private static int size(Item item) {
+        KeyGift gift = item.gift();
+        return gift == null
+                ? 60
+                : 250 + gift.publicKey().length() + 2 * gift.secret().length + 70 * gift.publicShares().size();
+    }
+
+    private static void send(AdminClient member, PushPlan plan, List<Item> part) {
+        List<Delivery> deliveries = new ArrayList<>();
+        for (Holder holder : plan.report().holders()) {
+            List<Item> items = itemsOf(holder, part);
+            if (!items.isEmpty()) {
+                deliveries.add(new Delivery(
+                        holder.id(),
+                        holder.fingerprint(),
+                        items.stream().map(Item::gift).filter(Objects::nonNull).toList(),
+                        items.stream().map(Item::chain).filter(Objects::nonNull).toList()));
+            }
+        }
+        plan.problems()
+                .addAll(member.call(AdminRoute.PUSH_KEYS, new KeyPushRequest(deliveries), LIMIT)
+                        .problems());
+    }
+
+    private List<Repair> repairs(PushPlan plan) {
+        List<Repair> repairs = new ArrayList<>();
+        Configuration own = connection.configuration();
+        plan.repairs().forEach((lacking, threshold) -> {
+            Map<String, String> commands = new LinkedHashMap<>();
+            for (Holder helper : plan.report().holders()) {
+                if (helper.holdings().stream().anyMatch(held -> held.index() > 0) && !helper.equals(lacking)) {
+                    Path file = MemberConnection.siblingConfiguration(own, helper.name()).orElse(own.file());
+                    commands.put(
+                            helper.name(),
+                            "raftkms cluster shares repair " + lacking.name() + " -c " + Text.shellWord(file));
+                }
+            }
+            repairs.add(new Repair(lacking.name(), threshold, commands));
+        });
+        return repairs;
+    }
+
+    private static List<Item> itemsOf(Holder holder, List<Item> items) {
+        return items.stream().filter(item -> item.to().id().equals(holder.id())).toList();
+    }
+
+    /** @param toDo null for the general advice */
+    private static void requireNone(Collection<String> problems, String toDo) {
+        if (!problems.isEmpty()) {
+            throw new CommandException(problems.stream()
+                    .map(why -> new CommandException.Failure(MessageCode.KEY_NOT_STORED, why, Optional.ofNullable(toDo)))
+                    .toList());
+        }
+    }
+}

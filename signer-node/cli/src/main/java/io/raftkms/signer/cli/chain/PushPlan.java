@@ -1,0 +1,255 @@
+package io.raftkms.signer.cli.chain;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHolding;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
+/**
+ * Decides which member gets what, from what the members say that they have. It sends nothing. Closing wipes its secrets.
+ *
+ * <p>Shares are dealt only if every share that a member has already is the very share that it would get. So the shares of two
+ * splits are never mixed, and a refreshed key is left alone.
+ */
+final class PushPlan implements AutoCloseable {
+    /**
+     * One key for one member.
+     *
+     * @param gift null if the asked member has the key itself, and finds it by the chain
+     */
+    record Item(Holder to, String address, String what, KeyGift gift, String chain) {}
+
+    private final KeyHoldersReport report;
+    private final List<Item> items = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+    private final Set<String> problems = new LinkedHashSet<>();
+    private final Map<Holder, Integer> repairs = new LinkedHashMap<>();
+
+    PushPlan(KeyHoldersReport report) {
+        this.report = report;
+    }
+
+    KeyHoldersReport report() {
+        return report;
+    }
+
+    List<Item> items() {
+        return items;
+    }
+
+    /** What the operator should know before confirming. */
+    Set<String> notes() {
+        return notes;
+    }
+
+    /** Keys that some member needs and that this push cannot give to it. */
+    Set<String> problems() {
+        return problems;
+    }
+
+    /** The members that lack a share, each with the highest threshold among those keys. */
+    Map<Holder, Integer> repairs() {
+        return repairs;
+    }
+
+    /** Adds a key that the operator gives. Fails with {@link CommandException} if it must not be sent to anybody. */
+    void add(GivenKey key) {
+        String address = ConsensusAddress.of(key.publicKey()).hex();
+        for (Holder holder : reachable()) {
+            holder.holding(address)
+                    .flatMap(held -> conflict(holder, held, key.threshold()))
+                    .ifPresent(why -> {
+                        throw new CommandException(MessageCode.KEY_NOT_STORED, why + ". Nothing was sent");
+                    });
+        }
+        int count = report.holders().size();
+        if (key.threshold() != null && key.threshold() > count) {
+            throw new CommandException(
+                    MessageCode.USAGE,
+                    "the threshold " + key.threshold() + " is above the number of voters with keys, " + count);
+        }
+        if (key.seed().isPresent() && key.threshold() == null) {
+            lacking(address).forEach(holder -> give(holder, KeyGift.whole(key.seed().get())));
+        } else if (key.seed().isPresent()) {
+            split(key.seed().get(), key.threshold(), address);
+        } else {
+            List<Holder> lacking = new ArrayList<>(lacking(address));
+            if (key.share().isPresent()) {
+                ownShare(key.share().get(), address);
+                lacking.remove(report.asked());
+            }
+            if (!lacking.isEmpty()) {
+                notes.add("Key " + address + " is not on " + names(lacking) + " yet. "
+                        + (key.threshold() == null
+                                ? "Add its device or file under [providers] there, and run raftkms reload."
+                                : "Run this command there with --key and that member's own share."));
+            }
+        }
+    }
+
+    private void ownShare(KeyShare share, String address) {
+        for (Holder holder : reachable()) {
+            Optional<KeyHolding> held = holder.holding(address);
+            if (holder.equals(report.asked())) {
+                if (held.filter(own -> isShare(own, share)).isEmpty()) {
+                    give(holder, KeyGift.share(share, List.of()));
+                }
+            } else if (held.filter(other -> other.index() == share.index()).isPresent()) {
+                throw new CommandException(
+                        MessageCode.KEY_NOT_STORED,
+                        holder.name() + " has share " + share.index() + " of key " + address + " already",
+                        "Give each member its own share.");
+            }
+        }
+    }
+
+    private void split(SecretSeed seed, int threshold, String address) {
+        List<Holder> holders = report.holders();
+        for (Holder holder : holders) {
+            if (holder.unreachable() != null) {
+                throw new CommandException(
+                        MessageCode.KEY_NOT_STORED,
+                        "a split needs every member with keys, and " + holder.name() + " is unreachable: "
+                                + holder.unreachable() + ". Nothing was sent",
+                        "Start " + holder.name() + ", and repeat the command.");
+            }
+        }
+        notes.add("This host has seen the whole key " + address + ". Shares protect it only after you have taken"
+                + " the key file offline, and only if this host is not compromised now.");
+        if (threshold == holders.size()) {
+            notes.add("With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
+        }
+        if (allFit(seed.publicKey(), threshold, address)) {
+            return;
+        }
+        List<KeyShare> shares =
+                RepeatableSplit.of(seed, threshold, holders.stream().map(Holder::id).toList());
+        for (int i = 0; i < holders.size(); i++) {
+            Holder holder = holders.get(i);
+            Optional<KeyHolding> held = holder.holding(address);
+            if (held.isEmpty()) {
+                give(holder, KeyGift.share(shares.get(i), shares));
+            } else if (!isShare(held.get(), shares.get(i))) {
+                throw new CommandException(
+                        MessageCode.KEY_NOT_STORED,
+                        holder.name() + " has " + held.get().place() + " from another split or a refresh, and shares"
+                                + " are never mixed or overwritten. Nothing was sent",
+                        "If a chain uses the key, run `raftkms chain push`: it says how to repair a missing share. If no"
+                                + " chain has ever used these shares, shred that file on every member, and repeat the command.");
+            }
+        }
+    }
+
+    private boolean allFit(ConsensusPublicKey key, int threshold, String address) {
+        Map<Integer, ByteString> points = new HashMap<>();
+        for (Holder holder : report.holders()) {
+            holder.holding(address)
+                    .filter(held -> !held.publicShares().isEmpty())
+                    .ifPresent(held -> points.put(
+                            held.index(),
+                            ByteString.copyFrom(HexFormat.of().parseHex(held.publicShares().get(0)))));
+        }
+        return points.size() == report.holders().size() && Shares.fit(key, threshold, points);
+    }
+
+    /** Adds the key of a defined chain from the asked member's own files. One chain's problem does not stop the others. */
+    void add(KeyHoldersReport.Chain chain) {
+        String address = chain.address();
+        for (Holder holder : reachable()) {
+            holder.holding(address)
+                    .flatMap(held -> conflict(holder, held, chain.threshold()))
+                    .ifPresent(problems::add);
+        }
+        List<Holder> lacking = lacking(address);
+        Optional<KeyHolding> own = report.asked().holding(address).filter(held -> held.problem() == null && held.threshold() == null);
+        if (chain.threshold() != null) {
+            lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));
+            reachable().stream()
+                    .filter(holder -> holder.holding(address)
+                            .map(held -> held.threshold() != null && held.index() == 0)
+                            .orElse(true))
+                    .forEach(holder -> repairs.merge(holder, chain.threshold(), Math::max));
+        } else if (own.filter(KeyHolding::inFile).isPresent()) {
+            lacking.forEach(holder -> add(new Item(holder, address, "whole key", null, chain.id())));
+        } else if (own.isPresent() && !lacking.isEmpty()) {
+            notes.add("The key of " + chain.id() + " is in " + own.get().place() + " and cannot be sent. Add the device"
+                    + " under [providers] on " + names(lacking) + ", and run raftkms reload there.");
+        } else if (!lacking.isEmpty()) {
+            List<Holder> having = reachable().stream()
+                    .filter(holder -> holder.holding(address).filter(KeyHolding::inFile).isPresent())
+                    .toList();
+            problems.add(report.asked().name() + " does not have the key of " + chain.id()
+                    + (having.isEmpty()
+                            ? ", and no reachable member has it in a file; give it with raftkms chain add " + chain.id() + " --key"
+                            : "; run this command on " + having.get(0).name()));
+        }
+    }
+
+    private static Optional<String> conflict(Holder holder, KeyHolding held, Integer threshold) {
+        if (held.problem() != null) {
+            return Optional.of(holder.name() + " cannot open its file of key " + held.address() + ": " + held.problem());
+        }
+        return Objects.equals(held.threshold(), threshold)
+                ? Optional.empty()
+                : Optional.of(holder.name() + " has key " + held.address() + " " + form(held.threshold()) + " in "
+                        + held.place() + ", so it cannot also be used " + form(threshold));
+    }
+
+    private static String form(Integer threshold) {
+        return threshold == null ? "as a whole key" : "as shares with threshold " + threshold;
+    }
+
+    private static boolean isShare(KeyHolding held, KeyShare share) {
+        return held.index() == share.index()
+                && held.publicShares()
+                        .equals(List.of(HexFormat.of().formatHex(share.publicShare().toByteArray())));
+    }
+
+    private void give(Holder holder, KeyGift gift) {
+        add(new Item(holder, ConsensusAddress.of(gift.key()).hex(), gift.what(), gift, null));
+    }
+
+    /** Several chains can have one key. */
+    private void add(Item item) {
+        if (items.stream().noneMatch(one -> one.address().equals(item.address()) && one.to().equals(item.to()))) {
+            items.add(item);
+        } else if (item.gift() != null) {
+            item.gift().wipe();
+        }
+    }
+
+    private List<Holder> reachable() {
+        return report.holders().stream().filter(one -> one.unreachable() == null).toList();
+    }
+
+    private List<Holder> lacking(String address) {
+        return reachable().stream().filter(one -> one.holding(address).isEmpty()).toList();
+    }
+
+    private static String names(List<Holder> holders) {
+        return holders.stream().map(Holder::name).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public void close() {
+        items.stream().map(Item::gift).filter(Objects::nonNull).forEach(KeyGift::wipe);
+    }
+}

@@ -1,0 +1,47 @@
+package io.raftkms.signer.service.api;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The members that hold keys: the voters that are no witnesses.
+ *
+ * @param self id of the asked member
+ * @param holders in the order of their ids
+ * @param chains the chains that were asked for
+ */
+public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> chains) {
+    /**
+     * @param id name and nonce
+     * @param address of its peer port
+     * @param fingerprint of the certificate that it has just shown; null if it is unreachable
+     * @param unreachable why it did not answer; null if it did
+     * @param encrypts whether it stores pushed keys encrypted
+     * @param refusal why it stores no key now; null if it does
+     */
+    public record Holder(
+            String id,
+            String name,
+            String address,
+            String fingerprint,
+            String unreachable,
+            boolean encrypts,
+            String refusal,
+            List<KeyHolding> holdings) {
+        public Optional<KeyHolding> holding(String keyAddress) {
+            return holdings.stream()
+                    .filter(one -> keyAddress.equals(one.address()))
+                    .findFirst();
+        }
+    }
+
+    /**
+     * @param address of its key
+     * @param threshold null for a whole key
+     */
+    public record Chain(String id, String address, Integer threshold) {}
+
+    public Holder asked() {
+        return holders.stream().filter(one -> one.id().equals(self)).findFirst().orElseThrow();
+    }
+}

@@ -1,0 +1,274 @@
+package io.raftkms.signer.service.keys;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.api.KeyHolding;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.VerifiedKey;
+import java.nio.file.Files;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import io.raftkms.signer.service.calls.PeerCalls.HeldKeys;
+import io.raftkms.signer.service.calls.PeerCalls.AskedKeys;
+import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
+import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+/**
+ * Stores the keys that a voter with keys gives to this member, and says which keys the member has. No answer contains a
+ * secret. A gift that the member has already is accepted and changes nothing. These gifts are refused:
+ *
+ * <ul>
+ *   <li>any, on a witness or a listener,
+ *   <li>a secret that does not belong to its public key,
+ *   <li>a whole key beside a share, a share beside the whole key, and a second share,
+ *   <li>a form that a defined chain does not use for this key.
+ * </ul>
+ */
+public final class KeyReceiver {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyReceiver.class);
+
+    private final ClusterMember member;
+    private final boolean keyless;
+    private final PushedKeys store;
+    private final Supplier<Collection<VerifiedKey>> open;
+    private final Supplier<Map<String, ChainDefinition>> chains;
+    private final KeyAudit audit;
+    private final Executor blocking;
+
+    /**
+     * @param keyless whether this member was started as a witness or a listener
+     * @param open the keys under {@code [providers]} of this member's own configuration
+     * @param chains the accepted definitions by id
+     */
+    public KeyReceiver(
+            ClusterMember member,
+            boolean keyless,
+            PushedKeys store,
+            Supplier<Collection<VerifiedKey>> open,
+            Supplier<Map<String, ChainDefinition>> chains,
+            KeyAudit audit,
+            Executor blocking) {
+        this.member = member;
+        this.keyless = keyless;
+        this.store = store;
+        this.open = open;
+        this.chains = chains;
+        this.audit = audit;
+        this.blocking = blocking;
+    }
+
+    /** Answers {@link PeerCalls#HELD_KEYS}. */
+    public CompletableFuture<HeldKeys> held(MemberId caller, AskedKeys asked) {
+        return CompletableFuture.supplyAsync(() -> held(asked), blocking);
+    }
+
+    /** Answers {@link PeerCalls#GIVE_KEYS}, when the files are durable. */
+    public CompletableFuture<TakenKeys> take(MemberId caller, GivenKeys given) {
+        return CompletableFuture.supplyAsync(() -> new TakenKeys(store(caller, given.gifts())), blocking)
+                .whenComplete((taken, failure) -> given.gifts().forEach(KeyGift::wipe));
+    }
+
+    private HeldKeys held(AskedKeys asked) {
+        Map<ConsensusPublicKey, VerifiedKey> opened = opened();
+        List<KeyHolding> holdings = asked.publicKeys().stream()
+                .flatMap(hex -> holding(ConsensusPublicKey.ofHex(hex), opened).stream())
+                .toList();
+        try {
+            return new HeldKeys(holdings, writer().encrypts(), null);
+        } catch (KeyFaultException e) {
+            return new HeldKeys(holdings, false, e.getMessage());
+        }
+    }
+
+    private synchronized List<String> store(MemberId caller, List<KeyGift> gifts) {
+        Map<ConsensusPublicKey, VerifiedKey> opened = opened();
+        Collection<ChainDefinition> defined = chains.get().values();
+        Set<String> refusals = new LinkedHashSet<>();
+        PushedKeys.Writer writer = null;
+        for (KeyGift gift : gifts) {
+            try {
+                requireDefinedForm(gift, defined);
+                if (isNew(gift, holding(gift.key(), opened))) {
+                    writer = writer == null ? writer() : writer;
+                    write(caller, gift, writer);
+                    audit.pushed("stored", caller, gift.key(), gift.what());
+                    LOG.info("key {}: stored the {} from {}", address(gift), gift.what(), caller.name());
+                }
+            } catch (KeyFaultException e) {
+                audit.pushed("refused", caller, gift.key(), gift.what() + ": " + e.getMessage());
+                refusals.add(e.getMessage());
+            }
+        }
+        if (writer != null) {
+            store.tellListeners();
+        }
+        return List.copyOf(refusals);
+    }
+
+    private PushedKeys.Writer writer() throws KeyFaultException {
+        if (keyless || member.self().isWitness() || !member.group().voters().contains(member.self())) {
+            throw new KeyFaultException(
+                    MessageCode.KEY_NOT_STORED, "only a voter that is no witness stores keys, and this member is none");
+        }
+        return store.writer();
+    }
+
+    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined)
+            throws KeyFaultException {
+        List<ChainDefinition> using = defined.stream()
+                .filter(chain -> !chain.removed() && chain.publicKey().equals(gift.publicKey()))
+                .toList();
+        for (ChainDefinition chain : using) {
+            if (!Objects.equals(chain.threshold(), gift.threshold())) {
+                throw refusal(
+                        gift,
+                        "chain " + chain.id() + " uses it "
+                                + (chain.threshold() == null ? "whole" : "with threshold " + chain.threshold()));
+            }
+        }
+        if (gift.secret() == null && using.isEmpty()) {
+            throw refusal(gift, "this member knows no chain that uses it yet");
+        }
+    }
+
+    private static boolean isNew(KeyGift gift, Optional<KeyHolding> present) throws KeyFaultException {
+        if (present.isEmpty()) {
+            return true;
+        }
+        KeyHolding held = present.get();
+        if (held.problem() != null) {
+            throw refusal(gift, held.problem());
+        }
+        boolean same = Objects.equals(held.threshold(), gift.threshold())
+                && (gift.threshold() == null
+                        || gift.secret() == null
+                        || (held.index() == gift.index() && held.publicShares().contains(hex(share(gift)))));
+        if (!same) {
+            throw refusal(
+                    gift,
+                    held.place() + " has " + (held.threshold() == null ? "the whole key" : "another share, or waits for a repair")
+                            + ", and is never overwritten");
+        }
+        return false;
+    }
+
+    private void write(MemberId caller, KeyGift gift, PushedKeys.Writer writer) throws KeyFaultException {
+        if (gift.threshold() == null) {
+            try (SecretSeed seed = SecretSeed.of(gift.key().type(), gift.secret()).orElseThrow(() -> mismatch(gift))) {
+                if (!seed.publicKey().equals(gift.key())) {
+                    throw mismatch(gift);
+                }
+                writer.store(seed);
+            }
+        } else if (gift.secret() == null) {
+            writer.store(gift.key(), gift.threshold(), List.of());
+        } else {
+            KeyShare share = share(gift);
+            // One share alone cannot be checked. So it is taken only from this member's own operator.
+            boolean ownImport = gift.publicShares().isEmpty() && caller.equals(member.self());
+            if (!ownImport && !fits(share, gift.publicShares())) {
+                throw mismatch(gift);
+            }
+            writer.store(gift.key(), gift.threshold(), List.of(share));
+        }
+    }
+
+    private static KeyShare share(KeyGift gift) throws KeyFaultException {
+        try {
+            return KeyShare.of(gift.key(), gift.threshold(), gift.index(), gift.generation(), gift.secret());
+        } catch (IllegalArgumentException e) {
+            throw mismatch(gift);
+        }
+    }
+
+    private static boolean fits(KeyShare share, List<String> split) {
+        Map<Integer, ByteString> points = new HashMap<>();
+        for (String point : split) {
+            if (!point.matches("[0-9a-f]{64}")) {
+                return false;
+            }
+            points.put(points.size() + 1, ByteString.copyFrom(HexFormat.of().parseHex(point)));
+        }
+        return share.publicShare().equals(points.get(share.index()))
+                && Shares.fit(share.publicKey(), share.threshold(), points);
+    }
+
+    private Map<ConsensusPublicKey, VerifiedKey> opened() {
+        Map<ConsensusPublicKey, VerifiedKey> byKey = new HashMap<>();
+        open.get().forEach(key -> byKey.put(key.publicKey(), key));
+        return byKey;
+    }
+
+    /** Reads a pushed file again, so that a file that was damaged or moved away after the start is noticed. */
+    private Optional<KeyHolding> holding(ConsensusPublicKey key, Map<ConsensusPublicKey, VerifiedKey> opened) {
+        String address = ConsensusAddress.of(key).hex();
+        try {
+            if (Files.exists(store.shareFile(key))) {
+                return Optional.of(holding(address, store.readShare(key)));
+            }
+            if (Files.exists(store.keyFile(key))) {
+                store.readKey(key).destroy();
+                return Optional.of(new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null));
+            }
+        } catch (KeyFaultException e) {
+            return Optional.of(new KeyHolding(address, "", false, null, 0, List.of(), e.getMessage()));
+        }
+        return Optional.ofNullable(opened.get(key)).map(own -> own.share()
+                .map(share -> holding(address, share))
+                .orElseGet(() -> {
+                    boolean inFile = own.traits().equals(KeyTraits.IN_MEMORY);
+                    String place = inFile ? "a key file of its configuration" : own.traits().place();
+                    return new KeyHolding(address, place, inFile, null, 0, List.of(), null);
+                }));
+    }
+
+    private static KeyHolding holding(String address, ShareKeyFile file) {
+        List<KeyShare> shares = file.shares();
+        return new KeyHolding(
+                address,
+                file.path().toString(),
+                false,
+                file.threshold(),
+                shares.isEmpty() ? 0 : shares.get(0).index(),
+                shares.stream().map(KeyReceiver::hex).toList(),
+                null);
+    }
+
+    private static String hex(KeyShare share) {
+        return HexFormat.of().formatHex(share.publicShare().toByteArray());
+    }
+
+    private static String address(KeyGift gift) {
+        return ConsensusAddress.of(gift.key()).hex();
+    }
+
+    private static KeyFaultException mismatch(KeyGift gift) {
+        return refusal(gift, "the secret does not belong to this public key");
+    }
+
+    private static KeyFaultException refusal(KeyGift gift, String why) {
+        return new KeyFaultException(MessageCode.KEY_NOT_STORED, "key " + address(gift) + ": " + why);
+    }
+}
