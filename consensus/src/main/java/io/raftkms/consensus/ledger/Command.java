@@ -45,6 +45,10 @@ public sealed interface Command {
         return doubt ? Math.max(ofKey, KnownVersions.firstWithUnconfirmedMarks()) : ofKey;
     }
 
+    private static boolean isBare(Enrolment enrolment) {
+        return enrolment instanceof Enrolment.Floor floor && floor.signBytes().isEmpty();
+    }
+
     /** Changes nothing. Used for warm-up, and to prove that a majority accepts writes. */
     record Noop() implements Command {}
 
@@ -111,11 +115,24 @@ public sealed interface Command {
      *
      * @param paused enrols the key already paused at every height, so that nothing can be signed before a separate
      *     pause command. Does not change the pause of a key that is already enrolled
+     * @param withoutFile whether the floor is only the chain's height, so that nothing but {@link Confirm} confirms it
      */
-    record Enrol(KeyId key, Enrolment enrolment, boolean paused) implements OnKey {
+    record Enrol(KeyId key, Enrolment enrolment, boolean paused, boolean withoutFile) implements OnKey {
         public Enrol {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(enrolment, "enrolment");
+            if (withoutFile && !isBare(enrolment)) {
+                throw new IllegalArgumentException("without a state file, a key gets a floor without sign bytes");
+            }
+        }
+
+        public Enrol(KeyId key, Enrolment enrolment, boolean paused) {
+            this(key, enrolment, paused, false);
+        }
+
+        @Override
+        public int firstVersion() {
+            return withoutFile ? KnownVersions.firstWithConfirmations() : versionFor(key, false);
         }
 
         /** Enrols a key that may sign at once. */
@@ -129,11 +146,19 @@ public sealed interface Command {
      *
      * @param floor the new mark, with the bytes signed there if a signature proves them
      * @param chainWaits whether an operator confirmed that the chain waits for this validator right above the mark
+     * @param lateFile whether the floor is from the state file that was missing when the key was taken over
      */
-    record Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits) implements OnKey {
+    record Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits, boolean lateFile) implements OnKey {
         public Raise {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(floor, "floor");
+            if (chainWaits && lateFile) {
+                throw new IllegalArgumentException("a state file does not say that the chain waits");
+            }
+        }
+
+        public Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits) {
+            this(key, floor, chainWaits, false);
         }
 
         public Raise(KeyId key, Enrolment.Floor floor) {
@@ -142,7 +167,7 @@ public sealed interface Command {
 
         @Override
         public int firstVersion() {
-            return versionFor(key, chainWaits);
+            return lateFile ? KnownVersions.firstWithConfirmations() : versionFor(key, chainWaits);
         }
     }
 
@@ -232,11 +257,24 @@ public sealed interface Command {
      * @param floor the last position that the other signer signed in the meantime; above the seal
      * @param neverUsedElsewhere whether the operator confirmed that no other signer ever used the key; then a floor
      *     exactly at the seal is enough
+     * @param withoutFile as in {@link Enrol}; then the floor may be below the seal, and the higher one counts
      */
-    record Unseal(KeyId key, Enrolment.Floor floor, boolean neverUsedElsewhere) implements OnKey {
+    record Unseal(KeyId key, Enrolment.Floor floor, boolean neverUsedElsewhere, boolean withoutFile) implements OnKey {
         public Unseal {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(floor, "floor");
+            if (withoutFile && (neverUsedElsewhere || !isBare(floor))) {
+                throw new IllegalArgumentException("without a state file, a key gets only a floor without sign bytes");
+            }
+        }
+
+        public Unseal(KeyId key, Enrolment.Floor floor, boolean neverUsedElsewhere) {
+            this(key, floor, neverUsedElsewhere, false);
+        }
+
+        @Override
+        public int firstVersion() {
+            return withoutFile ? KnownVersions.firstWithConfirmations() : versionFor(key, false);
         }
     }
 

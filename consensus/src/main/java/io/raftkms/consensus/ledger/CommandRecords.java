@@ -42,7 +42,8 @@ final class CommandRecords {
             wire.setEnrol(EnrolRecord.newBuilder()
                     .setKey(WireValues.toRecord(enrol.key()))
                     .setEnrolment(WireValues.toRecord(enrol.enrolment()))
-                    .setPaused(enrol.paused()));
+                    .setPaused(enrol.paused())
+                    .setWithoutFile(enrol.withoutFile()));
         } else if (command instanceof Command.Pause pause) {
             wire.setPause(PauseKeysRecord.newBuilder()
                     .setKeys(toRecord(pause.keys()))
@@ -69,7 +70,8 @@ final class CommandRecords {
             wire.setRaise(RaiseRecord.newBuilder()
                     .setKey(WireValues.toRecord(raise.key()))
                     .setFloor(WireValues.toRecord(raise.floor()))
-                    .setChainWaits(raise.chainWaits()));
+                    .setChainWaits(raise.chainWaits())
+                    .setLateFile(raise.lateFile()));
         } else if (command instanceof Command.Lower lower) {
             wire.setLower(LowerRecord.newBuilder()
                     .setKey(WireValues.toRecord(lower.key()))
@@ -82,7 +84,8 @@ final class CommandRecords {
             wire.setUnseal(UnsealRecord.newBuilder()
                     .setKey(WireValues.toRecord(unseal.key()))
                     .setFloor(WireValues.toRecord(unseal.floor()))
-                    .setNeverUsedElsewhere(unseal.neverUsedElsewhere()));
+                    .setNeverUsedElsewhere(unseal.neverUsedElsewhere())
+                    .setWithoutFile(unseal.withoutFile()));
         } else if (command instanceof Command.Confirm confirm) {
             wire.setConfirm(ConfirmRecord.newBuilder()
                     .setKey(WireValues.toRecord(confirm.key()))
@@ -116,19 +119,22 @@ final class CommandRecords {
                 new Command.Enrol(
                         WireValues.keyId(wire.getEnrol().getKey()),
                         WireValues.enrolment(wire.getEnrol().getEnrolment()),
-                        wire.getEnrol().getPaused());
+                        wire.getEnrol().getPaused(),
+                        wire.getEnrol().getWithoutFile());
             case RAISE ->
                 new Command.Raise(
                         WireValues.keyId(wire.getRaise().getKey()),
                         WireValues.floor(wire.getRaise().getFloor()),
-                        wire.getRaise().getChainWaits());
+                        wire.getRaise().getChainWaits(),
+                        wire.getRaise().getLateFile());
             case LOWER -> lower(wire.getLower());
             case SEAL -> new Command.Seal(WireValues.keyId(wire.getSeal().getKey()));
             case UNSEAL ->
                 new Command.Unseal(
                         WireValues.keyId(wire.getUnseal().getKey()),
                         WireValues.floor(wire.getUnseal().getFloor()),
-                        wire.getUnseal().getNeverUsedElsewhere());
+                        wire.getUnseal().getNeverUsedElsewhere(),
+                        wire.getUnseal().getWithoutFile());
             case CONFIRM ->
                 new Command.Confirm(
                         WireValues.keyId(wire.getConfirm().getKey()),

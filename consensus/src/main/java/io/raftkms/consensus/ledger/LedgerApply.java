@@ -37,7 +37,8 @@ import java.util.function.UnaryOperator;
  * <tr><td>enrol<td>key enrolled, other values<td>refused<td>none
  * <tr><td>enrol<td>floor whose bytes are for another chain or position<td>refused<td>none
  * <tr><td>enrol<td>ledger already has the maximum number of keys<td>refused<td>none
- * <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested
+ * <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested; without a state
+ *     file, {@link MarkTrust#WITHOUT_FILE}
  * <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
  * <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
  * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
@@ -156,7 +157,9 @@ final class LedgerApply {
         Optional<Pause> pause = command.paused() ? Optional.of(new Pause(OptionalLong.empty())) : Optional.empty();
         KeyState first = KeyState.enrolled(key, enrolment).with(pause);
         if (version >= KnownVersions.firstWithUnconfirmedMarks()) {
-            first = first.doubted(MarkTrust.in(enrolment, command.paused()), state.since(index));
+            MarkTrust trust =
+                    command.withoutFile() ? MarkTrust.WITHOUT_FILE : MarkTrust.in(enrolment, command.paused());
+            first = first.doubted(trust, state.since(index));
         }
         ByteString known =
                 first.recent().at(first.mark()).map(Reservation::signBytes).orElse(ByteString.EMPTY);

@@ -11,6 +11,7 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,9 @@ import java.util.Optional;
  * <caption>Commands</caption>
  * <tr><th>command<th>state<th>answer<th>change
  * <tr><td>raise<td>sealed<td>refused<td>none
+ * <tr><td>raise, the chain waits<td>taken over without a state file<td>refused<td>none
+ * <tr><td>raise, late file<td>taken over without one, and the file may be the export of an earlier seal<td>refused<td>none
+ * <tr><td>raise, late file<td>taken over without one<td>raised<td>the higher of both marks, in doubt as after any raise
  * <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in the mark, if the
  *     chain is halted
  * <tr><td>raise<td>mark already there or above<td>refused<td>none
@@ -35,6 +39,8 @@ import java.util.Optional;
  * <tr><td>seal<td>sealed<td>sealed already<td>none
  * <tr><td>seal<td>any<td>sealed<td>seal; the mark is raised to the highest reservation
  * <tr><td>unseal<td>not sealed<td>refused<td>none
+ * <tr><td>unseal without a file<td>sealed<td>unsealed<td>the higher of seal and floor, {@link MarkTrust#WITHOUT_FILE};
+ *     earlier reservations are dropped
  * <tr><td>unseal<td>floor above the seal<td>unsealed<td>mark, in doubt; earlier reservations are dropped
  * <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted; the mark is in doubt
  * <tr><td>unseal<td>anything else<td>refused<td>none
@@ -43,6 +49,7 @@ import java.util.Optional;
  * <tr><td>distrust<td>sealed, or any other<td>done<td>the mark is unconfirmed, and nothing above it is trusted
  * </table>
  *
+ * Only confirm, a late file, and an unsealing with a file above the seal end {@link MarkTrust#WITHOUT_FILE}.
  * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
@@ -87,6 +94,17 @@ final class MarkCommands {
         if (!provesItsPosition(command.key(), floor)) {
             return refused(state, otherBytesText(command.key(), floor), key);
         }
+        if (key.lacksStateFile() && command.chainWaits()) {
+            return refused(
+                    state,
+                    "the key was taken over without a state file, so nothing shows what it has signed at the height at"
+                            + " which the chain waits. Give the old signer's state file to raftkms state import, with"
+                            + " --chain-waits",
+                    key);
+        }
+        if (key.lacksStateFile() && command.lateFile()) {
+            return lateFile(state, key, floor, origin);
+        }
         if (floor.at().equals(key.mark()) && floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {
             boolean trusted = command.chainWaits() && key.doubt().isPresent();
             return unchanged(
@@ -105,6 +123,26 @@ final class MarkCommands {
         }
         return moved(
                 state, origin.doubted(key.raised(floor), command.chainWaits()), new Answer.Raised(floor.at(), false));
+    }
+
+    /** The mark is the chain's height at the take-over, so the old signer's last vote is often below it. */
+    private static Transition lateFile(LedgerState state, KeyState key, Enrolment.Floor floor, Origin origin) {
+        // The export for tmkms can name a proposal above the seal, which nobody has signed.
+        boolean unproven =
+                floor.at().step() == Step.PROPOSAL && floor.signBytes().isEmpty();
+        if (key.seal()
+                .filter(seal -> unproven || floor.at().compareTo(seal.at()) <= 0)
+                .isPresent()) {
+            return refused(
+                    state,
+                    "the key was sealed here at " + key.seal().get().at().asMark() + ", and the file shows no vote"
+                            + " above that: import the newest state file of the signer that had the key since",
+                    key);
+        }
+        if (floor.at().compareTo(key.mark()) <= 0) {
+            return unchanged(state.with(key.withStateFile(origin.since())), new Answer.Raised(key.mark(), true));
+        }
+        return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
     }
 
     /** Handles a raise, after a lowering, to a position that is already reserved: the reserved bytes never change. */
@@ -198,8 +236,15 @@ final class MarkCommands {
             return refused(state, otherBytesText(command.key(), floor), key);
         }
         int order = floor.at().compareTo(key.mark());
+        if (command.withoutFile()) {
+            // The seal of a new chain can be at height 0, but then the floor is above it.
+            KeyState next = key.readmitted(order > 0 ? floor : new Enrolment.Floor(key.mark(), Optional.empty()));
+            return moved(state, next.doubted(MarkTrust.WITHOUT_FILE, origin.since()), new Answer.Unsealed(next.mark()));
+        }
         if (order > 0) {
-            return moved(state, origin.doubted(key.readmitted(floor), false), new Answer.Unsealed(floor.at()));
+            KeyState next = key.readmitted(floor);
+            next = key.lacksStateFile() ? next.withStateFile(origin.since()) : origin.doubted(next, false);
+            return moved(state, next, new Answer.Unsealed(floor.at()));
         }
         if (order == 0 && command.neverUsedElsewhere()) {
             if (!floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {

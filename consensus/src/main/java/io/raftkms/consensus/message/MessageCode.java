@@ -954,6 +954,18 @@ public enum MessageCode {
             "The leader has not read two new blocks yet. It keeps trying for as long as it leads.",
             "If the RPC node fails or is behind, give another one with --rpc. If the chain is halted and waits for this"
                     + " validator, run `raftkms state raise` with --chain-waits."),
+    TAKE_OVER_REFUSED(
+            2545,
+            ExitCode.REFUSED,
+            "Take-over refused",
+            "The cluster cannot take over the chain like this. Nothing was changed, so the old signer can keep running.",
+            "Follow the message."),
+    TAKE_OVER_UNFINISHED(
+            2546,
+            ExitCode.REFUSED,
+            "Take-over not finished",
+            "The key is enrolled, but the command has not seen a vote yet. The cluster signs as soon as it can.",
+            "Do not start the old signer again. Fix the cause, then run the same command again."),
     COPIED_KEY(
             2515,
             ExitCode.UNSAFE,

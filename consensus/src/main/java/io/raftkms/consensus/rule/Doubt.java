@@ -13,6 +13,7 @@ import java.util.Objects;
  * <table>
  * <caption>A request above an unconfirmed mark; the first row that matches decides</caption>
  * <tr><th>request<th>decision<th>the mark afterwards
+ * <tr><td>any, with {@link MarkTrust#WITHOUT_FILE}<td>refuse<td>unconfirmed
  * <tr><td>a prevote for a block, after precommits for blocks at the two heights below, all over one connection<td>as for a
  *     confirmed mark at the end of the height below<td>confirmed
  * <tr><td>more than one height above the mark, or {@code Trust.NONE}<td>refuse<td>unconfirmed
@@ -56,7 +57,7 @@ public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHei
     /** Whether a request above the mark may be signed before the mark is confirmed. */
     boolean allows(HeightRoundStep mark, Reservation request) {
         long height = request.at().height();
-        if (trust == MarkTrust.NONE || height - mark.height() > 1) {
+        if (!trust.allowsSigning() || height - mark.height() > 1) {
             return false;
         }
         if (!request.isForNil() || height == votedHeight) {

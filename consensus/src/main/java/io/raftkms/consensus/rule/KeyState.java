@@ -117,12 +117,27 @@ public record KeyState(
     }
 
     /**
-     * The state in which the mark is unconfirmed.
+     * The state in which the mark is unconfirmed. A mark that {@link #lacksStateFile} stays so, whatever the trust.
      *
      * @param since as in {@link Doubt}
      */
     public KeyState doubted(MarkTrust trust, long since) {
-        return with(Optional.of(Doubt.in(mark, trust, since)), Optional.empty());
+        MarkTrust kept = lacksStateFile() ? MarkTrust.WITHOUT_FILE : trust;
+        return with(Optional.of(Doubt.in(mark, kept, since)), Optional.empty());
+    }
+
+    /** True if the key was taken over without a state file, and no confirm command has confirmed its mark yet. */
+    public boolean lacksStateFile() {
+        return doubt.filter(one -> one.trust() == MarkTrust.WITHOUT_FILE).isPresent();
+    }
+
+    /**
+     * The state once the other signer's state file is known: the mark is unconfirmed, as after any raise.
+     *
+     * @param since as in {@link Doubt}
+     */
+    public KeyState withStateFile(long since) {
+        return with(Optional.of(Doubt.in(mark, MarkTrust.NONE, since)), Optional.empty());
     }
 
     /**
@@ -151,7 +166,7 @@ public record KeyState(
     public KeyState heard(Reservation request, long connection) {
         return doubt.map(Doubt::seen)
                 .or(() -> jump.map(Jump::seen))
-                .filter(seen -> seen.isCompletedBy(request, connection))
+                .filter(seen -> !lacksStateFile() && seen.isCompletedBy(request, connection))
                 .map(seen -> confirmed(seen.height()))
                 .orElse(this);
     }

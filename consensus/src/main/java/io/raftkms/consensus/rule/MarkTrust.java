@@ -7,7 +7,12 @@ public enum MarkTrust {
     /** Votes for blocks right above the mark: a first enrolment from a state file or at a height. */
     NEXT_BLOCK(2),
     /** Votes for nil too: the chain is new, or an operator says that it is halted and waits for this validator. */
-    WAITING_CHAIN(3);
+    WAITING_CHAIN(3),
+    /**
+     * Nothing, and neither the node's requests nor an operator's word change that: the key was taken over without a state
+     * file. It lasts until a confirm command, or until such a file is imported. From version 4 on.
+     */
+    WITHOUT_FILE(4);
 
     private final int number;
 
@@ -21,6 +26,11 @@ public enum MarkTrust {
             return NONE;
         }
         return enrolment instanceof Enrolment.NewChain ? WAITING_CHAIN : NEXT_BLOCK;
+    }
+
+    /** Whether anything is signed above such a mark before it is confirmed. */
+    public boolean allowsSigning() {
+        return this == NEXT_BLOCK || this == WAITING_CHAIN;
     }
 
     public int number() {

@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -41,6 +42,93 @@ class ConfirmationsTest {
         assertThat(confirmed.moved()).map(MarkMove::at).contains(HeightRoundStep.endOf(70));
         assertThat(ask(precommit(70, 9, NIL))).isEqualTo("ROUND_REGRESSION");
         assertThat(ask(precommit(71, 0, NIL))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void withoutAStateFileOnlyAConfirmCommandLetsTheKeySign() {
+        apply(new Command.Enrol(KEY, floor(20), false, true));
+        assertNeitherNodeNorOperatorConfirms(21);
+
+        confirm(since(), 30);
+
+        assertThat(key().lacksStateFile()).isFalse();
+        assertThat(ask(precommit(31, 0, NIL))).isEqualTo(SIGNED);
+    }
+
+    @Test
+    void noOtherCommandMakesUpForAMissingStateFile() {
+        apply(new Command.Enrol(KEY, floor(20), false, true));
+
+        for (List<Command> commands : List.<List<Command>>of(
+                List.of(new Command.Enrol(KEY, floor(20))),
+                List.of(new Command.Raise(KEY, floor(25))),
+                List.of(new Command.Distrust(KEY)),
+                List.of(new Command.Pause(ALL, new Pause(OptionalLong.empty(), true)), new Command.Resume(ALL)),
+                List.of(
+                        new Command.Pause(ALL, new Pause(OptionalLong.empty())),
+                        new Command.Lower(KEY, HeightRoundStep.endOf(22), true, "too high"),
+                        new Command.Resume(ALL)),
+                List.of(new Command.Seal(KEY), new Command.Unseal(KEY, floor(22), true)))) {
+            commands.forEach(command -> assertThat(apply(command).answer()).isNotInstanceOf(Answer.Refused.class));
+            state = LedgerState.decode(state.encoded());
+            assertNeitherNodeNorOperatorConfirms(key().mark().height() + 1);
+        }
+    }
+
+    @Test
+    void aLateStateFileNeverLowersTheMarkAndLetsTheOperatorSayThatTheChainWaits() {
+        for (long inFile : List.of(19L, 20L, 21L)) {
+            state = LedgerState.EMPTY.withVersion(4);
+            apply(new Command.Enrol(KEY, floor(20), false, true));
+            long mark = Math.max(20, inFile);
+
+            apply(new Command.Raise(KEY, floor(inFile), false, true));
+
+            assertThat(key().mark()).isEqualTo(HeightRoundStep.endOf(mark));
+            assertThat(ask(prevote(mark + 1, 0, 'A'))).isEqualTo("UNCONFIRMED");
+            apply(new Command.Raise(KEY, floor(mark), true));
+            assertThat(ask(prevote(mark + 1, 0, NIL))).isEqualTo(SIGNED);
+        }
+    }
+
+    @Test
+    void aKeyThatIsUnsealedWithoutAFileStaysAboveItsSealAndDoesNotTakeItsOwnExport() {
+        enrol(20);
+        ask(prevote(21, 0, 'A'));
+        HeightRoundStep seal = key().mark();
+        apply(new Command.Seal(KEY));
+
+        assertThat(apply(new Command.Unseal(KEY, floor(5), false, true)).answer())
+                .isEqualTo(new Answer.Unsealed(seal));
+
+        assertThat(ask(prevote(21, 0, 'A'))).isEqualTo("STEP_REGRESSION");
+        for (HeightRoundStep exported : List.of(seal, new HeightRoundStep(21, 1, Step.PROPOSAL))) {
+            apply(new Command.Raise(KEY, new Enrolment.Floor(exported, Optional.empty()), false, true));
+            assertNeitherNodeNorOperatorConfirms(22);
+        }
+        apply(new Command.Seal(KEY));
+        apply(new Command.Unseal(KEY, floor(40), false));
+        assertThat(key().lacksStateFile()).isFalse();
+    }
+
+    @Test
+    void commandsAboutAMissingStateFileNeedVersion4AndKeepTheirMeaningInTheLog() throws UnknownEntryException {
+        for (Command command : List.of(
+                new Command.Enrol(KEY, floor(20), true, true),
+                new Command.Unseal(KEY, floor(20), false, true),
+                new Command.Raise(KEY, floor(20), false, true))) {
+            assertThat(CommandCodec.decode(CommandCodec.encode(command))).isEqualTo(new Entry(4, command));
+            assertThatThrownBy(() -> new Entry(3, command)).isInstanceOf(IllegalArgumentException.class);
+        }
+    }
+
+    private void assertNeitherNodeNorOperatorConfirms(long next) {
+        assertThat(apply(new Command.Raise(KEY, floor(next - 1), true)).answer())
+                .isInstanceOf(Answer.Refused.class);
+        for (long height = next; height < next + 5; height++) {
+            assertThat(ask(prevote(height, 0, 'A'))).isEqualTo("UNCONFIRMED");
+            assertThat(ask(precommit(height, 0, 'A'))).isEqualTo("UNCONFIRMED");
+        }
     }
 
     @Test

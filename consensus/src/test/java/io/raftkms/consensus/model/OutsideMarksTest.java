@@ -19,9 +19,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -64,6 +66,41 @@ class OutsideMarksTest {
         for (long mark = 1; mark <= SIGNED; mark++) {
             assertThat(explore(origin, mark, false)).as("mark %s", mark).isEmpty();
         }
+    }
+
+    /** Even a node that imitates the whole chain gets no signature, at any height. */
+    @Test
+    void withoutAStateFileNoRequestsOfANodeLeadToASignature() {
+        Command enrol = new Command.Enrol(
+                Setup.KEY, new Enrolment.Floor(HeightRoundStep.endOf(1), Optional.empty()), false, true);
+        LedgerState start = LedgerState.EMPTY
+                .apply(new Entry(KnownVersions.newest(), new Command.FinalizeUpgrade(KnownVersions.newest())), 1)
+                .next()
+                .apply(new Entry(KnownVersions.newest(), enrol), 2)
+                .next();
+        Set<LedgerState> seen = new HashSet<>(List.of(start));
+        Deque<LedgerState> open = new ArrayDeque<>(seen);
+        while (!open.isEmpty()) {
+            LedgerState now = open.remove();
+            for (long height = 1; height <= LAST; height++) {
+                for (Ask ask : requests(new World(now, height, height, 0, Step.NONE, 1, true))) {
+                    for (int connection = 1; connection <= 2; connection++) {
+                        Transition answered = asked(now, ask, connection);
+                        assertThat(reserves(answered)).as("%s", ask).isFalse();
+                        if (seen.add(answered.next())) {
+                            open.add(answered.next());
+                        }
+                    }
+                }
+            }
+        }
+        assertThat(seen)
+                .anyMatch(ledger -> ledger.key(Setup.KEY)
+                        .orElseThrow()
+                        .doubt()
+                        .orElseThrow()
+                        .seen()
+                        .inRow());
     }
 
     /** The security model says so. */

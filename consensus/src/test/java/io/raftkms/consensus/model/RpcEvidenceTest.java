@@ -112,10 +112,21 @@ class RpcEvidenceTest {
         assertThat(explore(EnumSet.of(Flaw.UNNAMED_MARK)).way()).isNotEmpty();
     }
 
+    @Test
+    void isSafeAndConfirmsWithoutAStateFileToo() {
+        for (Flaw flaw : List.of(Flaw.LAGGING_NODE, Flaw.CLOCK_BEHIND)) {
+            assertThat(explore(Set.of(flaw), true)).isEqualTo(new Result(List.of(), true));
+        }
+    }
+
     private static Result explore(Set<Flaw> flaws) {
+        return explore(flaws, false);
+    }
+
+    private static Result explore(Set<Flaw> flaws, boolean withoutFile) {
         LedgerState ledger = apply(LedgerState.EMPTY, new Command.FinalizeUpgrade(KnownVersions.newest()), 1);
         Enrolment old = new Enrolment.Floor(HeightRoundStep.endOf(1), Optional.empty());
-        ledger = apply(ledger, new Command.Enrol(Setup.KEY, old), 2);
+        ledger = apply(ledger, new Command.Enrol(Setup.KEY, old, false, withoutFile), 2);
         World start = new World(ledger, FIRST, FIRST, Optional.empty(), Optional.empty(), false);
         Map<World, Map.Entry<String, World>> cameFrom = new HashMap<>(Map.of(start, Map.entry("start", start)));
         Deque<World> open = new ArrayDeque<>(List.of(start));

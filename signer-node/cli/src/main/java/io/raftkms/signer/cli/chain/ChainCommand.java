@@ -7,5 +7,10 @@ import picocli.CommandLine.Command;
 @Command(
         name = "chain",
         description = "Add, change and remove the chains that the cluster signs for.",
-        subcommands = {ChainPushCommand.class})
+        subcommands = {
+            ChainPushCommand.class,
+            ChainTakeOverCommand.class,
+            ChainRenameCommand.class,
+            ChainRemoveCommand.class
+        })
 public final class ChainCommand extends CommandGroup {}

@@ -189,6 +189,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             List<KeyReport> keys = seal.keysToMove(planned, old, neverUsedElsewhere);
             if (prepare) {
                 Growth growth = before.orElseGet(() -> homes.write(planned, directory));
+                homes.copyPushedKeys(growth, directory);
                 return new GrowReport(growth, directory, Optional.empty());
             }
             announce(old, keys, directory);
@@ -197,7 +198,9 @@ public final class ClusterGrowCommand extends BaseCommand {
                         .require(old.clusterId(), "Type the old cluster's id to continue: ", "the cluster's id");
             }
             Growth growth = before.orElseGet(() -> homes.write(planned, directory));
-            return new GrowReport(growth, directory, Optional.of(seal.run(growth.clusterId(), keys)));
+            homes.copyPushedKeys(growth, directory);
+            return new GrowReport(
+                    growth, directory, Optional.of(seal.run(growth.clusterId(), keys, homes.definitions())));
         }
     }
 
@@ -283,6 +286,10 @@ public final class ClusterGrowCommand extends BaseCommand {
                     + " Never give it to another signer.");
             out.println("  4. On that member, within a day, in the directory that holds the copy:");
             lines(sealed.get()).forEach(line -> out.println("       " + line));
+            if (sealed.get().chains() != null) {
+                out.println(
+                        "     The first import also defines the chains of the old cluster. Admit its relays again.");
+            }
             out.println("  5. raftkms cluster status -c HOME/raftkms.toml says READY.");
             out.println("  6. Shred what no new member uses: the old member's home, unless a new raftkms.toml names"
                     + " keys in it, and on this host " + Text.shellWord(directory)

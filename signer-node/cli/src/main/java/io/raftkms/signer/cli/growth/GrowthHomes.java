@@ -3,6 +3,8 @@ package io.raftkms.signer.cli.growth;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes;
@@ -10,17 +12,28 @@ import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.admin.LedgerCommands;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** The homes of the new cluster that replaces a cluster of one. */
 final class GrowthHomes {
@@ -31,6 +44,7 @@ final class GrowthHomes {
     private final Configuration like;
     private final Map<String, String> validators;
     private final ClusterPlan plan;
+    private final List<ChainDefinition> defined;
 
     /**
      * @param like configuration of the cluster of one
@@ -41,6 +55,9 @@ final class GrowthHomes {
         this.environment = environment;
         this.like = like;
         this.validators = validators;
+        this.defined = List.copyOf(AcceptedDefinitions.read(new DataDirectory(like.dataDirectory()))
+                .chains()
+                .values());
         byte[] suffix = new byte[4];
         environment.random().nextBytes(suffix);
         String chain = like.chains().stream().findFirst().map(one -> one.id()).orElse("raftkms");
@@ -63,7 +80,9 @@ final class GrowthHomes {
     Growth plan(ClusterReport old) {
         ClusterReport.Member self = old.members().get(0);
         try {
-            requireReachable(ClusterHomes.configuration(plan, like, validators));
+            requireReachable(DefinedChains.addTo(
+                    ClusterHomes.configuration(plan, like, validators),
+                    definitions().stream().collect(Collectors.toMap(ChainDefinition::id, chain -> chain))));
             return new Growth(
                     Growth.FORM,
                     old.clusterId(),
@@ -75,7 +94,7 @@ final class GrowthHomes {
                     ClusterHomes.keysOutsideHome(plan, like).stream()
                             .map(Path::toString)
                             .toList(),
-                    keys(self.facts()));
+                    keys(self.facts(), old.keys()));
         } catch (IOException e) {
             throw new CommandException(MessageCode.GROWTH_REFUSED, like.file() + ": " + Text.reason(e), e);
         }
@@ -109,8 +128,81 @@ final class GrowthHomes {
         }
     }
 
-    private static List<Growth.Key> keys(MemberFacts facts) {
+    /** The chains that the old cluster defines, with the addresses at which the new members reach their nodes. */
+    List<ChainDefinition> definitions() {
+        return defined.stream()
+                .map(chain -> LedgerCommands.usage(() -> new ChainDefinition(
+                        chain.id(),
+                        chain.publicKey(),
+                        chain.threshold(),
+                        chain.validators().stream()
+                                .map(node -> validators.getOrDefault(node, node))
+                                .toList(),
+                        chain.relays(),
+                        chain.rpc(),
+                        chain.maxHeight(),
+                        chain.sharedKey(),
+                        chain.rawBytes(),
+                        chain.guessVotes(),
+                        chain.stopOnForeignSignature(),
+                        chain.removed())))
+                .toList();
+    }
+
+    /**
+     * Copies the pushed keys into the homes, as they are, and the identity that noise links of defined chains show. It is
+     * repeated by every run, before anything is sealed.
+     */
+    void copyPushedKeys(Growth growth, Path directory) {
+        try {
+            List<Path> files = new ArrayList<>();
+            if (Files.isDirectory(PushedKeys.directory(like))) {
+                try (DirectoryStream<Path> pushed = Files.newDirectoryStream(PushedKeys.directory(like), "[!.]*.key")) {
+                    pushed.forEach(files::add);
+                }
+            }
+            Path identity = like.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY);
+            if (Files.exists(identity)
+                    && defined.stream()
+                            .flatMap(chain -> chain.validators().stream())
+                            .anyMatch(node -> node.startsWith(ValidatorAddress.NOISE))) {
+                files.add(identity);
+            }
+            for (MemberPlan member : growth.plan().withKeys()) {
+                Path home = directory.resolve(member.id().name());
+                // The operator may have moved a prepared home to its host.
+                for (Path file : Files.isDirectory(home) ? files : List.<Path>of()) {
+                    copy(file, home.resolve(like.home().relativize(file)));
+                }
+            }
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.FILE_NOT_WRITTEN,
+                    "copying the pushed keys failed, nothing was sealed: " + Text.reason(e),
+                    e);
+        }
+    }
+
+    private static void copy(Path key, Path to) throws IOException {
+        if (!Files.isDirectory(to.getParent())) {
+            DurableFiles.createDirectory(to.getParent());
+        }
+        byte[] content = Files.readAllBytes(key);
+        try {
+            DurableFiles.replace(to, content);
+        } finally {
+            Arrays.fill(content, (byte) 0);
+        }
+    }
+
+    /** A defined chain that does not sign is not handed over: the new cluster takes it over like any prepared chain. */
+    private List<Growth.Key> keys(MemberFacts facts, List<KeyReport> enrolled) {
         return facts.keys().stream()
+                .filter(key -> defined.stream().noneMatch(chain -> chain.id().equals(key.chainId()))
+                        || enrolled.stream()
+                                .anyMatch(one -> one.chainId().equals(key.chainId())
+                                        && one.publicKey().equals(key.publicKey())
+                                        && !one.state().equals(KeyReport.SEALED)))
                 .map(key -> new Growth.Key(key.chainId(), key.publicKey()))
                 .toList();
     }

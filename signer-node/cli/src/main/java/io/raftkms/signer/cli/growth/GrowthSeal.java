@@ -5,9 +5,11 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -25,7 +27,7 @@ import java.util.List;
  * <tr><td>enrolled, and not in the new homes<td>refused
  * <tr><td>paused<td>refused: in the new cluster it would not be paused
  * <tr><td>with a mark that an export refuses as unconfirmed<td>refused: the new cluster would trust it
- * <tr><td>sealed, and not in the new homes<td>left where it is
+ * <tr><td>sealed, and not in the new homes<td>not moved; if its chain is defined, the new cluster gets the seal
  * <tr><td>sealed, and this growth intended to seal it, or the operator confirms that no other signer has it<td>moved
  * <tr><td>sealed otherwise<td>refused: another signer may have it
  * </table>
@@ -130,8 +132,9 @@ final class GrowthSeal {
      * Seals the keys one after the other. Repeating what an earlier run did has the same effect.
      *
      * @param clusterId the new cluster
+     * @param chains the definitions that the new cluster gets
      */
-    HandoverKeys run(String clusterId, List<KeyReport> keys) {
+    HandoverKeys run(String clusterId, List<KeyReport> keys, List<ChainDefinition> chains) {
         List<Handover.Key> done = new ArrayList<>();
         try {
             for (KeyReport key : keys) {
@@ -144,7 +147,7 @@ final class GrowthSeal {
                         handover.write(key, sealed.content()).toString(),
                         Sha256.hex(sealed.content())));
             }
-            return handover.finish(clusterId, done);
+            return handover.finish(clusterId, done, chains, staySealed(done, chains));
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
@@ -152,6 +155,25 @@ final class GrowthSeal {
                             + AGAIN,
                     e);
         }
+    }
+
+    /** Without its seal, a removed chain could be added to the new cluster as if its key had never signed. */
+    private List<RecoverRequest.Key> staySealed(List<Handover.Key> moved, List<ChainDefinition> chains) {
+        return connection.ledger().keys().stream()
+                .filter(key -> key.state().equals(KeyReport.SEALED))
+                .filter(key -> chains.stream().anyMatch(chain -> chain.id().equals(key.chainId())))
+                .filter(key -> moved.stream()
+                        .noneMatch(one -> one.chainId().equals(key.chainId())
+                                && one.publicKey().equals(key.publicKey())))
+                .map(key -> new RecoverRequest.Key(
+                        key.chainId(),
+                        key.keyType(),
+                        key.publicKey(),
+                        Math.max(1, key.mark().height()),
+                        true,
+                        null,
+                        key.withoutStateFile() != null))
+                .toList();
     }
 
     private static CommandException refused(String why) {

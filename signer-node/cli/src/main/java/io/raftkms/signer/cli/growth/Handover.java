@@ -3,8 +3,10 @@ package io.raftkms.signer.cli.growth;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.origin.FirstMarks;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -113,8 +115,12 @@ public final class Handover {
      * Records that every key is sealed and its state written.
      *
      * @param clusterId the cluster that takes the keys over
+     * @param chains as in {@link HandoverKeys}, or empty
+     * @param sealed as in {@link HandoverKeys}
      */
-    public HandoverKeys finish(String clusterId, List<Key> keys) throws IOException {
+    public HandoverKeys finish(
+            String clusterId, List<Key> keys, List<ChainDefinition> chains, List<RecoverRequest.Key> sealed)
+            throws IOException {
         FileTime first = null;
         try (DirectoryStream<Path> intents = Files.newDirectoryStream(directory, "*" + INTENT)) {
             for (Path intent : intents) {
@@ -123,7 +129,11 @@ public final class Handover {
             }
         }
         HandoverKeys all = new HandoverKeys(
-                keys, clusterId, first == null ? null : first.toInstant().toString());
+                keys,
+                clusterId,
+                first == null ? null : first.toInstant().toString(),
+                chains.isEmpty() ? null : chains,
+                chains.isEmpty() ? null : sealed);
         DurableFiles.replace(directory.resolve(DONE), AdminJson.bytes(all));
         return all;
     }

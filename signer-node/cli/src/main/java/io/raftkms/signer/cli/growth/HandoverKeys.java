@@ -1,8 +1,11 @@
 package io.raftkms.signer.cli.growth;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.growth.Handover.Key;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.RecoverRequest;
 import java.time.Instant;
 import java.util.List;
 
@@ -11,8 +14,15 @@ import java.util.List;
  *
  * @param clusterId the cluster that takes them over; null from older programs
  * @param sealedAt when the first key was sealed, ISO 8601; null from older programs
+ * @param chains the definitions of the old cluster, also removed ones; null if it had none
+ * @param sealed the keys of defined chains that were sealed before, and stay sealed; null if it had no definitions
  */
-public record HandoverKeys(List<Key> keys, String clusterId, String sealedAt) {
+public record HandoverKeys(
+        List<Key> keys,
+        String clusterId,
+        String sealedAt,
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains,
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<RecoverRequest.Key> sealed) {
     public HandoverKeys {
         keys = List.copyOf(keys);
     }

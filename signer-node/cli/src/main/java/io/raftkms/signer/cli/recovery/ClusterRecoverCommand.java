@@ -1,10 +1,14 @@
 package io.raftkms.signer.cli.recovery;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.LogInspection;
+import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.console.Environment;
@@ -20,6 +24,9 @@ import io.raftkms.signer.cli.recovery.OldMember.EarlierRecovery;
 import io.raftkms.signer.cli.rpc.ChainReading;
 import io.raftkms.signer.cli.rpc.HaltedChain;
 import io.raftkms.signer.cli.rpc.WatchOption;
+import io.raftkms.signer.service.admin.ChainChanges;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.definitions.SalvagedDefinitions;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import java.io.Console;
 import java.io.IOException;
@@ -87,8 +94,16 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             description = "Bundle of state export; give every one that is left. Needs --bundle-ca.")
     private List<Path> bundles = List.of();
 
-    @Option(names = "--bundle-ca", paramLabel = "CA.pem", description = "CA certificate of the lost cluster.")
+    @Option(
+            names = {"--old-ca", "--bundle-ca"},
+            paramLabel = "CA.pem",
+            description = "CA certificate of the lost cluster, to verify its bundles and its definitions of chains.")
     private Path authority;
+
+    @Option(
+            names = "--without-definitions",
+            description = "Recover only the marks, and leave out the chains that the lost cluster defined.")
+    private boolean withoutDefinitions;
 
     @Option(names = "--accept-damage", description = "Continue although part of a source cannot be read.")
     private boolean acceptDamage;
@@ -157,6 +172,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         List<RecoverySource> sources = sources();
         Set<String> sealed = new TreeSet<>(sealedSince);
         sealed.remove(NONE);
+        SalvagedDefinitions defined = definitions(sources);
+        // A damaged log can lack the seal that came before the removal.
+        defined.chains().stream().filter(ChainDefinition::removed).forEach(chain -> sealed.add(chain.id()));
         Floors withMargin = Floors.of(sources, margin).sealing(sealed);
         requireChain(withMargin, chainId);
         Floors floors = forHalt(withMargin, chainId);
@@ -188,7 +206,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 members.stream()
                         .map(member -> new RecoveryRecord.Fenced(member.name(), fates.get(member), silence.get(member)))
                         .toList(),
-                floors);
+                floors,
+                defined.chains());
         HomeOrigin origin = HomeOrigin.of(
                 HomeOrigin.RECOVER,
                 plan.clusterId(),
@@ -197,7 +216,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                         .toList());
         NewClusterReport homes = write(plan, Optional.of(origin));
         Path file = write(record);
-        result.print(new Result(file.toString(), record, homes.json()), out -> print(record, file, homes, out));
+        result.print(
+                new Result(file.toString(), record, homes.json()),
+                out -> print(record, defined.relays(), file, homes, out));
         return ExitCode.OK.code();
     }
 
@@ -226,7 +247,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
      */
     private List<RecoverySource> sources() {
         require(!directories.isEmpty() || !bundles.isEmpty(), "give --from or --bundle, each source that is left");
-        require(bundles.isEmpty() == (authority == null), "--bundle and --bundle-ca go together");
+        require(bundles.isEmpty() || authority != null, "--bundle and --bundle-ca go together");
         List<RecoverySource> sources = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
         readEach(directories, RecoverySource::ofDirectory, sources, failures);
@@ -268,6 +289,47 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             } catch (CommandException e) {
                 failures.addAll(e.failures());
             }
+        }
+    }
+
+    /** The newest definitions in the sources that the lost cluster's CA vouches for. */
+    private SalvagedDefinitions definitions(List<RecoverySource> sources) {
+        List<ByteString> offered = sources.stream()
+                .flatMap(source -> source.definitions().stream())
+                .distinct()
+                .toList();
+        if (offered.isEmpty() || withoutDefinitions) {
+            return SalvagedDefinitions.NONE;
+        }
+        String next =
+                "Give --old-ca with the CA certificate of the lost cluster, from your own records. To recover only the"
+                        + " marks, add --without-definitions.";
+        if (authority == null) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "the sources define chains, which have to be verified", next);
+        }
+        SalvagedDefinitions found = SalvagedDefinitions.of(
+                offered,
+                sources.get(0).clusterId(),
+                sources.stream()
+                        .flatMap(source -> source.members().stream())
+                        .map(LogInspection.Known::id)
+                        .collect(Collectors.toSet()),
+                authorities());
+        found.refused().forEach(why -> say("warning: " + why));
+        if (found.chains().isEmpty() && !found.refused().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "no definition of a chain is verified by " + authority, next);
+        }
+        return found;
+    }
+
+    /** While a cluster changes its CA, the file has both certificates. */
+    private List<X509Certificate> authorities() {
+        try {
+            return PemFiles.certificates(environment.path(authority));
+        } catch (MemberFaultException e) {
+            throw new CommandException(MessageCode.TLS_INVALID, e.getMessage(), e);
         }
     }
 
@@ -414,7 +476,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     record Result(String file, RecoveryRecord recovery, NewClusterReport.Json cluster) {}
 
     /** Prints the sources, the floors, and the remaining steps. */
-    private void print(RecoveryRecord record, Path file, NewClusterReport homes, PrintWriter out) {
+    private void print(RecoveryRecord record, List<String> relays, Path file, NewClusterReport homes, PrintWriter out) {
         out.println("Recovery of cluster " + record.oldClusterId() + " as " + record.newClusterId());
         for (RecoveryRecord.SourceUsed source : record.sources()) {
             out.println("source   " + source.path() + ": " + source.kind() + " of " + source.member() + ", up to "
@@ -432,16 +494,20 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     + " (" + key.highest() + " in " + key.highestFrom() + ", and "
                     + (waits ? "the chain waits)" : record.margin() + " more)")
                     + (key.sealed() ? "; SEALED, and stays sealed" : "")
+                    + (key.withoutStateFile() == null ? "" : "; only RPC can confirm this floor")
                     + (key.pausedBefore() ? "; it was paused: find out why before you resume it" : ""));
         }
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
             out.println("LOST     a key that no source names had the high-water mark " + mark.mark()
                     + "; it is not recovered (name " + mark.name() + ")");
         }
+        printDefinitions(record, relays, out);
         String chainId = homes.plan().chainId();
         String others = record.keys().stream()
                 .filter(key -> !key.sealed() && !key.chainId().equals(chainId))
                 .map(KeyFloor::chainId)
+                .filter(id -> record.definitions().stream()
+                        .noneMatch(chain -> chain.id().equals(id)))
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
@@ -467,5 +533,26 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             out.println("  8. Restart the validator node.");
         }
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
+    }
+
+    private static void printDefinitions(RecoveryRecord record, List<String> relays, PrintWriter out) {
+        for (ChainDefinition chain : record.definitions()) {
+            boolean hasFloor = record.keys().stream()
+                    .anyMatch(key ->
+                            key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()));
+            if (chain.removed()) {
+                out.println("chain    " + chain.id() + ": removed, and stays removed");
+                continue;
+            }
+            out.println("chain    " + chain.id() + ": needs the key " + chain.publicKey()
+                    + (chain.threshold() == null ? "" : " (threshold " + chain.threshold() + ")")
+                    + "; dials " + String.join(", ", ChainChanges.nodes(chain))
+                    + (chain.rpc().isEmpty() ? "" : "; reads " + String.join(", ", chain.rpc()))
+                    + (hasFloor
+                            ? ""
+                            : "; it was only prepared. If it was taken over after the sources were made, its old"
+                                    + " state file is outdated"));
+        }
+        relays.forEach(name -> out.println("relay    " + name + ": has to be admitted again"));
     }
 }

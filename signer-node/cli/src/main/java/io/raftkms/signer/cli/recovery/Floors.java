@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * Computes floors above everything that was signed according to any source: the maximum over all sources, plus the
@@ -150,6 +152,29 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                                 + " is of cluster " + first.clusterId());
             }
         }
+    }
+
+    /**
+     * Whether only RPC may confirm the floor of a key, because it was taken over without a state file. A source that says so
+     * counts, unless an intact source shows that the mark was higher and no longer in that state.
+     */
+    static boolean lacksStateFile(List<RecoverySource> sources, KeyId key) {
+        Optional<HeightRoundStep> lacking =
+                highestIn(sources, key, source -> source.withoutStateFile().contains(key));
+        Optional<HeightRoundStep> later =
+                highestIn(sources, key, source -> source.damages().isEmpty());
+        return lacking.isPresent()
+                && later.filter(at -> at.compareTo(lacking.get()) > 0).isEmpty();
+    }
+
+    private static Optional<HeightRoundStep> highestIn(
+            List<RecoverySource> sources, KeyId key, Predicate<RecoverySource> which) {
+        return sources.stream()
+                .filter(which)
+                .flatMap(source -> source.keys().stream())
+                .filter(seen -> seen.key().equals(key))
+                .map(SeenKey::highest)
+                .max(Comparator.naturalOrder());
     }
 
     /** A watermark does not name its keys, but any other source may do so. */

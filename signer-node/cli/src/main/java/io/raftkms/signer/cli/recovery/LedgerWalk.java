@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.recovery;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Entry;
@@ -13,10 +14,13 @@ import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Goes from a snapshot through every entry of a log, committed or not, and keeps the highest position at which each key
@@ -28,6 +32,7 @@ final class LedgerWalk {
     private final Map<KeyId, SeenKey> seen = new TreeMap<>();
     private final List<String> damages = new ArrayList<>();
     private final VoteTimes votes = new VoteTimes();
+    private final Set<ByteString> definitions = new LinkedHashSet<>();
     private final long snapshotIndex;
     private LedgerState ledger;
     private boolean whole;
@@ -42,6 +47,7 @@ final class LedgerWalk {
                 .orElse("nothing");
         next = snapshotIndex + 1;
         whole = !lost;
+        ledger.definitions().values().forEach(one -> definitions.add(one.signed()));
         ledger.keys().forEach(key -> {
             see(of(key));
             key.reservations().forEach(reservation -> votes.add(reservation.signBytes()));
@@ -73,7 +79,9 @@ final class LedgerWalk {
         if (whole && refused(transition.answer())) {
             return;
         }
-        if (entry.command() instanceof Command.Reserve reserve) {
+        if (entry.command() instanceof Command.Define define) {
+            definitions.add(define.signed());
+        } else if (entry.command() instanceof Command.Reserve reserve) {
             votes.add(reserve.reservation().signBytes());
         } else if (entry.command() instanceof Command.Guess guess) {
             votes.add(guess.signBytes());
@@ -100,6 +108,9 @@ final class LedgerWalk {
     private static boolean refused(Answer answer) {
         if (answer instanceof Answer.Decided decided) {
             return decided.decision() instanceof Decision.Refuse;
+        }
+        if (answer instanceof Answer.Defined defined) {
+            return !defined.taken();
         }
         if (answer instanceof Answer.Guessed guessed) {
             return !guessed.taken();
@@ -161,6 +172,19 @@ final class LedgerWalk {
                             : one.mergedWith(last));
         }
         return keys;
+    }
+
+    /** The keys whose mark only RPC could confirm at the end of the log. */
+    Set<KeyId> withoutStateFile() {
+        return ledger.keys().stream()
+                .filter(KeyState::lacksStateFile)
+                .map(KeyState::key)
+                .collect(Collectors.toSet());
+    }
+
+    /** Every definition that the ledger has had since its snapshot; none is verified. */
+    List<ByteString> definitions() {
+        return List.copyOf(definitions);
     }
 
     long lastIndex() {

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.recovery;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.signer.service.api.ChainDefinition;
 import java.util.List;
 
 /**
@@ -10,6 +12,8 @@ import java.util.List;
  * @param operator name of the user who ran the command
  * @param margin margin in heights
  * @param acceptedDamage whether the operator accepted damaged sources
+ * @param chains the verified definitions of the lost cluster, also removed ones; null if it had none, and then absent from
+ *     the file and its hash
  */
 public record RecoveryRecord(
         String warning,
@@ -22,7 +26,8 @@ public record RecoveryRecord(
         List<SourceUsed> sources,
         List<Fenced> oldMembers,
         List<KeyFloor> keys,
-        List<LostMark> unnamedMarks) {
+        List<LostMark> unnamedMarks,
+        @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains) {
     /** This warning appears wherever a recovery is shown. */
     public static final String WARNING =
             "No check of this program replaces fencing: an old member that comes back signs by"
@@ -34,6 +39,40 @@ public record RecoveryRecord(
         oldMembers = List.copyOf(oldMembers);
         keys = List.copyOf(keys);
         unnamedMarks = List.copyOf(unnamedMarks);
+        chains = chains == null || chains.isEmpty() ? null : List.copyOf(chains);
+    }
+
+    /** For a cluster that defined no chains. */
+    public RecoveryRecord(
+            String warning,
+            String oldClusterId,
+            String newClusterId,
+            String at,
+            String operator,
+            long margin,
+            boolean acceptedDamage,
+            List<SourceUsed> sources,
+            List<Fenced> oldMembers,
+            List<KeyFloor> keys,
+            List<LostMark> unnamedMarks) {
+        this(
+                warning,
+                oldClusterId,
+                newClusterId,
+                at,
+                operator,
+                margin,
+                acceptedDamage,
+                sources,
+                oldMembers,
+                keys,
+                unnamedMarks,
+                null);
+    }
+
+    /** As {@link #chains}, but never null. */
+    public List<ChainDefinition> definitions() {
+        return chains == null ? List.of() : chains;
     }
 
     /**
@@ -74,7 +113,8 @@ public record RecoveryRecord(
             boolean acceptedDamage,
             List<RecoverySource> sources,
             List<Fenced> oldMembers,
-            Floors floors) {
+            Floors floors,
+            List<ChainDefinition> chains) {
         return new RecoveryRecord(
                 WARNING,
                 sources.get(0).clusterId(),
@@ -85,9 +125,12 @@ public record RecoveryRecord(
                 acceptedDamage,
                 sources.stream().map(SourceUsed::of).toList(),
                 oldMembers,
-                floors.keys().stream().map(KeyFloor::of).toList(),
+                floors.keys().stream()
+                        .map(key -> KeyFloor.of(key, Floors.lacksStateFile(sources, key.key())))
+                        .toList(),
                 floors.unnamed().stream()
                         .map(mark -> new LostMark(mark.name(), mark.at().toString()))
-                        .toList());
+                        .toList(),
+                chains);
     }
 }

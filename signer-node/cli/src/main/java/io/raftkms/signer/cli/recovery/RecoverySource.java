@@ -1,14 +1,17 @@
 package io.raftkms.signer.cli.recovery;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.definitions.SalvagedDefinitions;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
 import java.io.IOException;
@@ -27,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +45,8 @@ import java.util.stream.Stream;
  * @param members the cluster's members according to the source
  * @param damages the parts that could not be read; empty if there are none
  * @param votes when the keys voted at which height
+ * @param withoutStateFile the keys whose mark only RPC could confirm
+ * @param definitions of chains and relays, signed but not verified
  */
 public record RecoverySource(
         Path path,
@@ -53,7 +59,9 @@ public record RecoverySource(
         List<UnnamedMark> marks,
         List<LogInspection.Known> members,
         List<String> damages,
-        VoteTimes votes) {
+        VoteTimes votes,
+        Set<KeyId> withoutStateFile,
+        List<ByteString> definitions) {
     /** The kinds of source. */
     public enum Kind {
         DATA_DIRECTORY,
@@ -73,6 +81,8 @@ public record RecoverySource(
         marks = List.copyOf(marks);
         members = List.copyOf(members);
         damages = List.copyOf(damages);
+        withoutStateFile = Set.copyOf(withoutStateFile);
+        definitions = List.copyOf(definitions);
     }
 
     /**
@@ -121,7 +131,9 @@ public record RecoverySource(
                     List.of(),
                     List.of(),
                     List.of(),
-                    walk.votes());
+                    walk.votes(),
+                    walk.withoutStateFile(),
+                    walk.definitions());
         } catch (IOException e) {
             throw unusable(file, "it cannot be read: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
@@ -196,7 +208,13 @@ public record RecoverySource(
                         .toList(),
                 LogInspection.members(data),
                 damages.stream().distinct().toList(),
-                walk.votes());
+                walk.votes(),
+                walk.withoutStateFile(),
+                Stream.concat(
+                                walk.definitions().stream(),
+                                SalvagedDefinitions.acceptedIn(new DataDirectory(data)).stream())
+                        .distinct()
+                        .toList());
     }
 
     /** SHA-256 over the names and contents of the files, so that a record can say which copy was read. */

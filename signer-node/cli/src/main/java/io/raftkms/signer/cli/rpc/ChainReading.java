@@ -5,6 +5,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import java.io.IOException;
 import java.net.URI;
@@ -40,10 +41,10 @@ public final class ChainReading {
         this.say = say;
     }
 
-    /** From the addresses that the operator gave, and from the chain's {@code rpc}. */
+    /** From the addresses that the operator gave, and from the chain's {@code rpc} in its definition or in the file. */
     public static ChainReading of(
             Configuration configuration, String chainId, List<URI> given, Clock clock, Consumer<String> say) {
-        Stream<URI> configured = configuration.chain(chainId).stream()
+        Stream<URI> configured = DefinedChains.addTo(configuration).chain(chainId).stream()
                 .flatMap(chain -> chain.commits().stream())
                 .flatMap(commits -> commits.addresses().stream());
         return new ChainReading(
@@ -52,6 +53,20 @@ public final class ChainReading {
 
     public ChainReading withoutAddresses() {
         return new ChainReading("", List.of(), clock, say);
+    }
+
+    public boolean hasAddresses() {
+        return chain.isPresent();
+    }
+
+    /**
+     * As {@link #read}, for a command that depends on the answer.
+     *
+     * @return empty also if there is no address
+     * @throws IOException if the chain cannot be read
+     */
+    public <T> Optional<T> require(ChainQuery<T> read) throws IOException {
+        return tryRepeatedly(read);
     }
 
     /** Empty also if the chain cannot be read. */

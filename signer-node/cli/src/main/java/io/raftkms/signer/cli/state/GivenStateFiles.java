@@ -53,7 +53,7 @@ final class GivenStateFiles {
             }
         }
 
-        private HeightRoundStep at() {
+        HeightRoundStep at() {
             return state().at();
         }
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.cli.state;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberCommand;
@@ -35,6 +36,7 @@ import io.raftkms.signer.service.api.MarkReport;
 import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.definitions.DefinedChains;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -348,6 +350,9 @@ public final class StateCommand extends CommandGroup {
                 out.println("state        " + key.state() + from + ", " + key.enrolment());
                 out.println("mark         " + Text.mark(key.mark())
                         + (key.unconfirmed() == null ? "" : "; the chain has not confirmed it yet"));
+                if (key.withoutStateFile() != null) {
+                    out.println("taken over   without a state file: only RPC can confirm the mark");
+                }
                 out.println("reservations " + key.reservations() + " kept with their bytes");
                 if (key.guesses() != null) {
                     key.guesses()
@@ -406,7 +411,9 @@ public final class StateCommand extends CommandGroup {
             Configuration configuration = config.configuration();
             RecoveryRecord record = read(environment.path(file));
             List<RecoverReport.Key> keys = new ArrayList<>();
+            boolean defined;
             try (MemberConnection connection = new MemberConnection(configuration, err())) {
+                defined = record.definitions().isEmpty() || define(connection, record);
                 for (int from = 0; from < record.keys().size(); from += AT_ONCE) {
                     List<KeyFloor> some = record.keys()
                             .subList(
@@ -421,7 +428,22 @@ public final class StateCommand extends CommandGroup {
             leftOut.forEach(key -> err().println(MessageCode.CONFIGURATION_NO_KEY.code() + " key "
                     + ConsensusPublicKey.brief(key.publicKey()) + " of chain " + key.chainId() + " is not enrolled: "
                     + key.leftOut()));
-            return (leftOut.isEmpty() ? ExitCode.OK : ExitCode.CONFIGURATION).code();
+            record.definitions().stream()
+                    .filter(chain ->
+                            leftOut.stream().anyMatch(key -> key.chainId().equals(chain.id())))
+                    .forEach(chain -> err().println(
+                                    chain.id() + " is defined, and needs only its key " + chain.publicKey()
+                                            + ". Add --key with the key's backup to this command, then repeat state recover: raftkms chain add "
+                                            + chain.id() + " -c " + Text.shellWord(configuration.file())
+                                            + (chain.threshold() == null ? "" : " --threshold " + chain.threshold())));
+            return (leftOut.isEmpty() && defined ? ExitCode.OK : ExitCode.CONFIGURATION).code();
+        }
+
+        /** Until its key is enrolled, a defined chain is only prepared, and its node is not dialled. */
+        private boolean define(MemberConnection connection, RecoveryRecord record) {
+            // Without keys, this call only checks that the record is for this cluster, and that its leader is reached.
+            recover(connection, record.newClusterId(), List.of());
+            return InheritedChains.define(connection, record.definitions(), this::say);
         }
 
         private RecoverReport recover(MemberConnection connection, String clusterId, List<KeyFloor> keys) {
@@ -436,7 +458,8 @@ public final class StateCommand extends CommandGroup {
                                             key.publicKey(),
                                             key.floorHeight(),
                                             key.sealed(),
-                                            key.floorWithin()))
+                                            key.floorWithin(),
+                                            Boolean.TRUE.equals(key.withoutStateFile())))
                                     .toList()),
                     LIMIT,
                     other -> "raftkms state recover -c " + other + " " + Text.shellWord(file));
@@ -482,14 +505,23 @@ public final class StateCommand extends CommandGroup {
                 description = "Which key, where the chain has several; `raftkms softsign show` prints it.")
         private String publicKey;
 
+        /** For a command that names its key in another way. */
+        static KeyOption of(KeyId key) {
+            KeyOption option = new KeyOption();
+            option.chainId = key.chainId();
+            option.publicKey = key.publicKey().hex();
+            return option;
+        }
+
         String chainId() {
             return chainId;
         }
 
         /** Fails if the configuration has no such chain, naming those that it has. */
         void requireConfigured(Configuration configuration) {
-            List<String> chains =
-                    configuration.chains().stream().map(ChainSettings::id).toList();
+            List<String> chains = DefinedChains.addTo(configuration).chains().stream()
+                    .map(ChainSettings::id)
+                    .toList();
             if (!chains.contains(chainId)) {
                 throw new CommandException(
                         MessageCode.CHAIN_NOT_CONFIGURED,

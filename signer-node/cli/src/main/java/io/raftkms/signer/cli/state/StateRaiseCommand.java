@@ -57,7 +57,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     private String step;
 
     @Mixin
-    private WaitingChain.Options chainWaits;
+    private ChainWaitsOptions chainWaits;
 
     @Option(
             names = "--rpc",

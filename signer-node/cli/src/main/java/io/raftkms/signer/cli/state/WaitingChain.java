@@ -23,7 +23,6 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import picocli.CommandLine.Option;
 
 /**
  * What {@code --chain-waits} does. The operator states that the chain is halted and waits for this validator, and that
@@ -36,44 +35,20 @@ final class WaitingChain {
 
     private final MemberConnection connection;
     private final KeyOption key;
-    private final Options options;
+    private final ChainWaitsOptions options;
     private final ChainReading chain;
     private final Consumer<String> say;
 
-    /** {@code --chain-waits}, and the options that go with it. */
-    static final class Options {
-        @Option(
-                names = "--chain-waits",
-                description = "State that the chain is halted and waits for this validator, and that nobody has signed"
-                        + " with the key at that height. The key then signs there before the mark is confirmed. Restart"
-                        + " the validator node afterwards.")
-        private boolean chainWaits;
-
-        @Option(names = "--yes", description = "Accept the height that --chain-waits finds without asking.")
-        private boolean yes;
-
-        @Option(
-                names = "--ignore-rpc",
-                description = "Do not check --chain-waits against RPC. Give this only if the RPC node is stuck, or does"
-                        + " not serve /consensus_state.")
-        private boolean ignoreRpc;
-
-        boolean given() {
-            return chainWaits;
-        }
-
-        /** The same options as command line arguments, to run the command on another member. */
-        String arguments() {
-            return (chainWaits ? " --chain-waits" : "") + (ignoreRpc ? " --ignore-rpc" : "");
-        }
-    }
-
     WaitingChain(
-            MemberConnection connection, KeyOption key, Options options, ChainReading chain, Consumer<String> say) {
+            MemberConnection connection,
+            KeyOption key,
+            ChainWaitsOptions options,
+            ChainReading chain,
+            Consumer<String> say) {
         this.connection = connection;
         this.key = key;
         this.options = options;
-        this.chain = options.ignoreRpc ? chain.withoutAddresses() : chain;
+        this.chain = options.ignoresRpc() ? chain.withoutAddresses() : chain;
         this.say = say;
     }
 
@@ -118,7 +93,7 @@ final class WaitingChain {
 
     /** Lets the operator confirm a height that the command has found. */
     void ask(long height) {
-        if (options.yes) {
+        if (options.yes()) {
             return;
         }
         TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, "--yes");

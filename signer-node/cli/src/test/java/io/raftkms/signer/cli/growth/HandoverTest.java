@@ -58,7 +58,11 @@ class HandoverTest {
         Handover handover = new Handover(homes);
         handover.recordIntentToSeal(KEY);
         String file = handover.write(KEY, STATE).toString();
-        handover.finish("new-1", List.of(new Handover.Key("chain-1", "00", MARK, file, Sha256.hex(STATE))));
+        handover.finish(
+                "new-1",
+                List.of(new Handover.Key("chain-1", "00", MARK, file, Sha256.hex(STATE))),
+                List.of(),
+                List.of());
         return homes.resolve(file);
     }
 }

@@ -13,6 +13,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class FloorsTest {
@@ -101,11 +102,44 @@ class FloorsTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                new VoteTimes());
+                new VoteTimes(),
+                Set.of(),
+                List.of());
 
         assertThatThrownBy(() -> Floors.of(List.of(source("a", seen(KEY, 1, false, false)), foreign), 1))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_SOURCE_FOREIGN))
                 .hasMessageContaining("x is of cluster cluster-9");
+    }
+
+    @Test
+    void aMissingStateFileCountsUnlessAnIntactSourceIsFurther() {
+        RecoverySource lacking = at(10, List.of(), Set.of(KEY));
+
+        assertThat(Floors.lacksStateFile(List.of(lacking, at(10, List.of(), Set.of())), KEY))
+                .isTrue();
+        assertThat(Floors.lacksStateFile(List.of(lacking, at(20, List.of("a gap"), Set.of())), KEY))
+                .isTrue();
+        assertThat(Floors.lacksStateFile(List.of(lacking, at(20, List.of(), Set.of(KEY))), KEY))
+                .isTrue();
+        assertThat(Floors.lacksStateFile(List.of(lacking, at(20, List.of(), Set.of())), KEY))
+                .isFalse();
+    }
+
+    private static RecoverySource at(long height, List<String> damages, Set<KeyId> withoutStateFile) {
+        return new RecoverySource(
+                Path.of("a"),
+                RecoverySource.Kind.DATA_DIRECTORY,
+                "cluster-1",
+                "a#0123456789abcdef",
+                "00",
+                "entry 1",
+                List.of(seen(KEY, height, false, false)),
+                List.of(),
+                List.of(),
+                damages,
+                new VoteTimes(),
+                withoutStateFile,
+                List.of());
     }
 
     private static SeenKey seen(KeyId key, long height, boolean sealed, boolean paused) {
@@ -130,7 +164,9 @@ class FloorsTest {
                         : List.of(new RecoverySource.UnnamedMark(markName, HeightRoundStep.endOf(markHeight))),
                 List.of(),
                 List.of(),
-                new VoteTimes());
+                new VoteTimes(),
+                Set.of(),
+                List.of());
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class OldMemberTest {
@@ -58,7 +59,9 @@ class OldMemberTest {
                         new io.raftkms.consensus.names.HostPort("10.0.0.1", 26670),
                         new io.raftkms.consensus.names.HostPort("10.0.0.1", 26671))),
                 List.of(),
-                new VoteTimes());
+                new VoteTimes(),
+                Set.of(),
+                List.of());
 
         List<OldMember> members = OldMember.of(
                 List.of(source), List.of(new OldMember("b", List.of(typed)), new OldMember("c", List.of(typed))));

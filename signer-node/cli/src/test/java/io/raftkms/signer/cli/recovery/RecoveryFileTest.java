@@ -30,7 +30,7 @@ class RecoveryFileTest {
     @Test
     void aFloorAtTheEndOfAHeightHasTheFormOfEarlierReleases() {
         assertThat(new String(RecoveryFile.encode(RECORD), StandardCharsets.UTF_8))
-                .doesNotContain("floor_within");
+                .doesNotContain("floor_within", "without_state_file", "chains", "definitions");
     }
 
     @Test

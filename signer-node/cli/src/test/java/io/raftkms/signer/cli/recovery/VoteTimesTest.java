@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class VoteTimesTest {
@@ -89,7 +90,9 @@ class VoteTimesTest {
                 List.of(),
                 List.of(),
                 List.of(),
-                votes);
+                votes,
+                Set.of(),
+                List.of());
     }
 
     private void vote(long height, Instant at) {

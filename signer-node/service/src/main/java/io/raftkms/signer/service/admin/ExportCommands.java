@@ -8,14 +8,16 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
-import io.raftkms.consensus.rule.MarkTrust;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.ImportedState;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
 import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.api.SealReport;
+import io.raftkms.signer.service.api.SealRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.ExportFormat;
@@ -72,8 +74,31 @@ public final class ExportCommands implements RouteGroup {
 
     @Override
     public void addTo(Router router) {
+        AdminRoutes.post(router, AdminRoute.SEAL, this::seal);
         AdminRoutes.post(router, AdminRoute.CHECK_EXPORT, this::check);
         AdminRoutes.post(router, AdminRoute.EXPORT, this::export);
+    }
+
+    /** Seals a key without an export, whatever its mark is. Does nothing if the key is not enrolled. */
+    public CompletableFuture<SealReport> seal(SealRequest request) {
+        if (request.chainId() == null || request.publicKey() == null) {
+            throw new CommandException(MessageCode.USAGE, "the chain or the key is missing");
+        }
+        KeyId key =
+                LedgerCommands.usage(() -> new KeyId(request.chainId(), ConsensusPublicKey.ofHex(request.publicKey())));
+        ledger.requireLeader();
+        requireNotOutdated(key);
+        return beforeSeal
+                .get()
+                .thenCompose(ready -> ledger.submit(new Command.Seal(key)))
+                .thenApply(answer -> answer instanceof Answer.Sealed sealed
+                        ? new SealReport(
+                                LedgerReport.Mark.of(sealed.at()),
+                                member.ledger()
+                                        .key(key)
+                                        .filter(ExportCommands::isTransferable)
+                                        .isPresent())
+                        : new SealReport(null, false));
     }
 
     /** Fails if {@link #export} would refuse the key's mark as unconfirmed; changes nothing, and works on any member. */
@@ -140,7 +165,7 @@ public final class ExportCommands implements RouteGroup {
 
     /** Whether another signer may continue from the mark of this key. */
     private static boolean isTransferable(KeyState state) {
-        return state.doubt().stream().allMatch(doubt -> doubt.trust() != MarkTrust.NONE && state.unused());
+        return state.doubt().stream().allMatch(doubt -> doubt.trust().allowsSigning() && state.unused());
     }
 
     /**

@@ -126,7 +126,7 @@ public final class LedgerCommands implements RouteGroup {
 
     /**
      * Imports another signer's state file. A new key is enrolled; an enrolled key is raised, if the request asks for that;
-     * a sealed key is unsealed.
+     * a sealed key is unsealed. Without a file, the chain's height takes its place, and only RPC can confirm the mark.
      */
     public CompletableFuture<EnrolmentReport> importState(ImportRequest request) {
         return importState(request, true);
@@ -139,6 +139,10 @@ public final class LedgerCommands implements RouteGroup {
 
     private CompletableFuture<EnrolmentReport> importState(ImportRequest request, boolean mayUnseal) {
         KeyId key = key(request.chainId(), request.publicKey());
+        if (request.file() == null && request.chainHeight() != null) {
+            return importOrRehearse(
+                    key, withoutFile(key, request.chainHeight()), CheckedStateFile.NONE, request, mayUnseal);
+        }
         if (request.file() == null) {
             throw new CommandException(MessageCode.USAGE, "no state file was given");
         }
@@ -155,11 +159,35 @@ public final class LedgerCommands implements RouteGroup {
                     ? new Enrolment.Floor(state.get().mark(), Optional.empty())
                     : judged.floor();
             command = new Command.Unseal(key, floor, request.neverUsedElsewhere());
+        } else if (state.filter(KeyState::lacksStateFile).isPresent()) {
+            command = new Command.Raise(key, judged.floor(), false, true);
         } else if (state.isPresent() && request.raise()) {
             command = new Command.Raise(key, judged.floor());
         } else {
             command = new Command.Enrol(key, judged.enrolment());
         }
+        return importOrRehearse(key, command, judged, request, mayUnseal);
+    }
+
+    /** The command for a take-over at the chain's height. */
+    private Command withoutFile(KeyId key, long chainHeight) {
+        Enrolment.Floor floor = usage(() -> floor(chainHeight, null, null));
+        LedgerState now = member.ledger();
+        if (!now.hasConfirmations() && !now.keys().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.ENROLMENT_REFUSED,
+                    "this cluster still writes log entries of version " + now.version()
+                            + ", with which RPC cannot confirm a mark",
+                    "Run `raftkms cluster finalize-upgrade`, then this command again; or give the state file.");
+        }
+        firstMark(key).ifPresent(first -> first.requireInit(key, floor));
+        return now.key(key).filter(KeyState::sealed).isPresent()
+                ? new Command.Unseal(key, floor, false, true)
+                : new Command.Enrol(key, floor, false, true);
+    }
+
+    private CompletableFuture<EnrolmentReport> importOrRehearse(
+            KeyId key, Command command, CheckedStateFile judged, ImportRequest request, boolean mayUnseal) {
         if (request.dryRun()) {
             return CompletableFuture.completedFuture(
                     imported(key, command, rehearse(command), judged).notDone());
@@ -175,6 +203,8 @@ public final class LedgerCommands implements RouteGroup {
 
     /** What a state file says, and which program wrote it. */
     private record CheckedStateFile(Enrolment enrolment, String file, String note) {
+        private static final CheckedStateFile NONE = new CheckedStateFile(null, null, null);
+
         private Enrolment.Floor floor() {
             if (enrolment instanceof Enrolment.Floor floor) {
                 return floor;

@@ -46,7 +46,7 @@ public final class RecoveryCommands implements RouteGroup {
     private final String clusterId;
     private final Supplier<List<KeyId>> configured;
 
-    private record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed) {}
+    private record RequestedKey(KeyId key, Enrolment.Floor floor, boolean sealed, boolean withoutFile) {}
 
     public RecoveryCommands(
             ClusterMember member, LedgerCommands ledger, String clusterId, Supplier<List<KeyId>> configured) {
@@ -59,6 +59,15 @@ public final class RecoveryCommands implements RouteGroup {
     @Override
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.RECOVER, this::recover);
+        AdminRoutes.post(router, AdminRoute.INHERIT_SEALS, this::inheritSeals);
+    }
+
+    /** As {@link #recover}, for keys that stay sealed. None of them can sign afterwards, so another member may ask. */
+    public CompletableFuture<RecoverReport> inheritSeals(RecoverRequest request) {
+        if (!wanted(request).stream().allMatch(RequestedKey::sealed)) {
+            throw new CommandException(MessageCode.USAGE, "one of the keys is not sealed");
+        }
+        return recover(request);
     }
 
     /** Fails with {@link CommandException}. */
@@ -109,7 +118,8 @@ public final class RecoveryCommands implements RouteGroup {
         return new RequestedKey(
                 new KeyId(key.chainId(), new ConsensusPublicKey(type, bytes)),
                 new Enrolment.Floor(floor, Optional.empty()),
-                key.sealed());
+                key.sealed(),
+                key.withoutStateFile());
     }
 
     /** Checked before anything changes; the ledger decides again when it applies the enrolment. */
@@ -128,14 +138,15 @@ public final class RecoveryCommands implements RouteGroup {
         if (!already && !one.sealed() && !configured.get().contains(one.key())) {
             // A member that lacks an enrolled key does not stand for election: enrolling this one could cost the
             // cluster its leader.
-            return CompletableFuture.completedFuture(leftOut(
-                    one,
-                    "this member has no such key: add the chain and key to every member's configuration, restart the"
-                            + " members, and run the command again"));
+            return CompletableFuture.completedFuture(
+                    leftOut(
+                            one,
+                            "this member has no such key: add the chain and key to every member's configuration, restart the"
+                                    + " members, and run the command again; for a chain that the cluster defines, push the key instead"));
         }
         CompletableFuture<Answer> enrolled = already
                 ? CompletableFuture.completedFuture(new Answer.Done())
-                : submitLater(new Command.Enrol(one.key(), one.floor(), true));
+                : submitLater(new Command.Enrol(one.key(), one.floor(), true, one.withoutFile()));
         return enrolled.thenCompose(answer -> seal(one))
                 .thenApply(answer -> report(one.key(), already))
                 .exceptionally(failure -> leftOut(one, whyItMustWait(failure)));

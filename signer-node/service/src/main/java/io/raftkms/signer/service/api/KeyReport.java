@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.service.api.LedgerReport.Guessed;
@@ -18,6 +19,8 @@ import java.util.List;
  * @param lowering the last time that the mark was lowered; null if it never was
  * @param unconfirmed true while the mark came from outside and the chain has not confirmed it; else null
  * @param guesses votes above the mark that were reserved before they were asked for; null if there are none
+ * @param withoutStateFile true while only RPC can confirm the mark, because the key was taken over without a state
+ *     file; else null, and absent from the JSON
  */
 public record KeyReport(
         String chainId,
@@ -31,7 +34,39 @@ public record KeyReport(
         Long pausedFrom,
         Lowered lowering,
         Boolean unconfirmed,
-        List<Guessed> guesses) {
+        List<Guessed> guesses,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Boolean withoutStateFile) {
+
+    /** As an older release reports it. */
+    public KeyReport(
+            String chainId,
+            String keyType,
+            String publicKey,
+            String address,
+            String enrolment,
+            Mark mark,
+            int reservations,
+            String state,
+            Long pausedFrom,
+            Lowered lowering,
+            Boolean unconfirmed,
+            List<Guessed> guesses) {
+        this(
+                chainId,
+                keyType,
+                publicKey,
+                address,
+                enrolment,
+                mark,
+                reservations,
+                state,
+                pausedFrom,
+                lowering,
+                unconfirmed,
+                guesses,
+                null);
+    }
+
     public static final String SEALED = "sealed";
 
     public static KeyReport of(KeyState key) {
@@ -50,7 +85,8 @@ public record KeyReport(
                 key.doubt().isPresent() ? true : null,
                 key.guesses().isEmpty()
                         ? null
-                        : key.guesses().stream().map(Guessed::of).toList());
+                        : key.guesses().stream().map(Guessed::of).toList(),
+                key.lacksStateFile() ? true : null);
     }
 
     private static Long pausedFrom(KeyState key) {

@@ -14,9 +14,27 @@ public record RecoverRequest(String clusterId, List<Key> keys) {
      * @param sealed whether to seal the key once it is enrolled
      * @param floorWithin a position in that height as {@code 7/0/prevote}, above which the key signs because the chain
      *     waits there; else null
+     * @param withoutStateFile whether only RPC may confirm the floor, because that was so for the mark in the lost cluster
      */
     public record Key(
-            String chainId, String keyType, String publicKey, long floorHeight, boolean sealed, String floorWithin) {
+            String chainId,
+            String keyType,
+            String publicKey,
+            long floorHeight,
+            boolean sealed,
+            String floorWithin,
+            boolean withoutStateFile) {
+        /** For a key whose mark any evidence may confirm. */
+        public Key(
+                String chainId,
+                String keyType,
+                String publicKey,
+                long floorHeight,
+                boolean sealed,
+                String floorWithin) {
+            this(chainId, keyType, publicKey, floorHeight, sealed, floorWithin, false);
+        }
+
         /** With a floor at the end of its height. */
         public Key(String chainId, String keyType, String publicKey, long floorHeight, boolean sealed) {
             this(chainId, keyType, publicKey, floorHeight, sealed, null);

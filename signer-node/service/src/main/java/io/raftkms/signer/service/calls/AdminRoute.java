@@ -1,9 +1,5 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.signer.service.api.KeyPushReport;
-import io.raftkms.signer.service.api.KeyPushRequest;
-import io.raftkms.signer.service.api.KeyHoldersReport;
-import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AnswersReport;
@@ -22,6 +18,10 @@ import io.raftkms.signer.service.api.FreeReport;
 import io.raftkms.signer.service.api.FreeRequest;
 import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.api.ImportRequest;
+import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHoldersRequest;
+import io.raftkms.signer.service.api.KeyPushReport;
+import io.raftkms.signer.service.api.KeyPushRequest;
 import io.raftkms.signer.service.api.LeaderReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.LiveReport;
@@ -39,6 +39,8 @@ import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.api.RevokeReport;
 import io.raftkms.signer.service.api.RevokeRequest;
+import io.raftkms.signer.service.api.SealReport;
+import io.raftkms.signer.service.api.SealRequest;
 import io.raftkms.signer.service.api.SharesReport;
 import io.raftkms.signer.service.api.SharesRequest;
 import io.raftkms.signer.service.api.SiteRequest;
@@ -132,6 +134,13 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<RecoverRequest, RecoverReport> RECOVER =
             keyCommand("/v1/state/recover", RecoverRequest.class, RecoverReport.class, ForwardedBy.NOBODY);
 
+    /** Seals a key without exporting its state. */
+    public static final AdminRoute<SealRequest, SealReport> SEAL =
+            keyCommand("/v1/state/seal", SealRequest.class, SealReport.class, ForwardedBy.MEMBERS_WITH_KEYS);
+    /** Enrols keys as sealed, because they were sealed in the cluster from which this one has grown. */
+    public static final AdminRoute<RecoverRequest, RecoverReport> INHERIT_SEALS = keyCommand(
+            "/v1/state/inherit-seals", RecoverRequest.class, RecoverReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+
     public static final AdminRoute<FreeRequest, FreeReport> FREE =
             keyCommand("/v1/state/free", FreeRequest.class, FreeReport.class, ForwardedBy.NOBODY);
 
@@ -165,8 +174,8 @@ public record AdminRoute<Q, R>(
             command("/v1/group/finalize-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.ANY_MEMBER);
 
     /** Upgrades a ledger without keys for its first definition. */
-    public static final AdminRoute<UpgradeRequest, UpgradeReport> FIRST_UPGRADE = command(
-            "/v1/group/first-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.VOTERS_WITH_KEYS);
+    public static final AdminRoute<UpgradeRequest, UpgradeReport> FIRST_UPGRADE =
+            command("/v1/group/first-upgrade", UpgradeRequest.class, UpgradeReport.class, ForwardedBy.VOTERS_WITH_KEYS);
 
     public static final AdminRoute<Void, DefinitionsReport> DEFINITIONS =
             report("/v1/definitions", DefinitionsReport.class, Served.SOCKET);
@@ -218,6 +227,8 @@ public record AdminRoute<Q, R>(
             EXPORT,
             CHECK_EXPORT,
             RECOVER,
+            SEAL,
+            INHERIT_SEALS,
             FREE,
             PAUSE,
             RESUME,

@@ -33,6 +33,7 @@ import java.util.function.Supplier;
  * <tr><td>resume<td>above the mark; sealed keys are left out
  * <tr><td>enrol as paused, after the loss of a cluster<td>never: resuming the key is the step that is refused, and until
  *     then {@link CommitWatch} raises the mark
+ * <tr><td>enrol or unseal without a state file<td>never: nothing is signed until {@link MarkConfirmation} has read the chain
  * </table>
  *
  * A node that cannot be read refuses nothing, and proves nothing: the command then does what it does without
@@ -76,7 +77,7 @@ public final class MarkCheck {
      * @return a note for the answer: why the chain was not read, or not completely; empty if nothing is missing
      */
     public CompletableFuture<Optional<String>> require(Command command) {
-        if (command instanceof Command.Enrol enrol && !enrol.paused()) {
+        if (command instanceof Command.Enrol enrol && !enrol.paused() && !enrol.withoutFile()) {
             boolean isNew = enrol.enrolment() instanceof Enrolment.NewChain;
             return requireAbove(
                     enrol.key(),
@@ -85,7 +86,7 @@ public final class MarkCheck {
         if (command instanceof Command.Raise raise) {
             return requireAbove(raise.key(), raise.floor().at());
         }
-        if (command instanceof Command.Unseal unseal) {
+        if (command instanceof Command.Unseal unseal && !unseal.withoutFile()) {
             return requireAbove(unseal.key(), unseal.floor().at());
         }
         CompletableFuture<Optional<String>> all = CompletableFuture.completedFuture(Optional.empty());

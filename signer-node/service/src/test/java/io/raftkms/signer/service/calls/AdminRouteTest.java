@@ -28,6 +28,8 @@ class AdminRouteTest {
                 POST /v1/state/export ExportRequest ExportReport SOCKET MEMBERS_WITH_KEYS needs a key
                 POST /v1/state/export/check ExportRequest ExportRequest SOCKET NOBODY needs a key
                 POST /v1/state/recover RecoverRequest RecoverReport SOCKET NOBODY needs a key
+                POST /v1/state/seal SealRequest SealReport SOCKET MEMBERS_WITH_KEYS needs a key
+                POST /v1/state/inherit-seals RecoverRequest RecoverReport SOCKET VOTERS_WITH_KEYS needs a key
                 POST /v1/state/free FreeRequest FreeReport SOCKET NOBODY needs a key
                 POST /v1/pause PauseRequest PauseReport SOCKET ANY_MEMBER
                 POST /v1/resume ResumeRequest PauseReport SOCKET VOTERS_WITH_KEYS needs a key

@@ -1,0 +1,370 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.NoiseIdentities;
+import io.raftkms.signer.cli.rpc.ChainReading;
+import io.raftkms.signer.cli.rpc.HaltedChain;
+import io.raftkms.signer.cli.rpc.OtherValidators;
+import io.raftkms.signer.cli.rpc.WatchOption;
+import io.raftkms.signer.cli.state.ChainWaitsOptions;
+import io.raftkms.signer.cli.state.StateImport;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.ImportRequest;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code raftkms chain take-over}: gives a prepared chain its first mark, and follows it to its first vote.
+ *
+ * <table>
+ * <caption>Where the mark comes from; the first row that matches decides</caption>
+ * <tr><td>{@code --state}<td>the file, as in {@code state import}; it never lowers a mark
+ * <tr><td>the key is enrolled and not sealed<td>it stays: an earlier run was interrupted
+ * <tr><td>{@code --new-chain}<td>the height before the first one; refused for a sealed key
+ * <tr><td>RPC shows that the chain goes on without this key<td>the chain's height; nothing is signed until RPC has
+ *     confirmed the mark
+ * <tr><td>otherwise<td>refused
+ * </table>
+ */
+@Command(
+        name = "take-over",
+        description = {
+            "Let the cluster sign for a prepared chain, and show the progress until a vote is in a block.",
+            "With RPC, no state file is needed: start the command while the old signer runs, and stop that signer when the"
+                    + " command asks. If the command is interrupted, run it again."
+        },
+        exitCodeList = {
+            ExitHelp.OK
+                    + "a vote is in a block; without RPC, a precommit is signed; with --no-wait, the key is enrolled",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.FILE + "the state file is missing or unreadable",
+            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member leads",
+            ExitHelp.REFUSED + "the take-over is refused or not confirmed, or no vote was seen in time",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Result> {
+    /** A block explorer can be a few blocks ahead of a node that follows the chain. */
+    private static final long AHEAD = 10;
+
+    @Parameters(paramLabel = "ID", description = "The chain.")
+    private String id;
+
+    @Option(
+            names = "--state",
+            paramLabel = "FILE",
+            arity = "1..*",
+            description =
+                    "The state file of the node, tmkms or Horcrux, copied after that signer was stopped. Of Horcrux,"
+                            + " give both files of every cosigner.")
+    private List<Path> stateFiles = List.of();
+
+    @Mixin
+    private NewChainOption newChain;
+
+    @Option(
+            names = "--old-signer-stopped",
+            description = "State that the previous signer of this key is stopped for good.")
+    private boolean oldSignerStopped;
+
+    @Option(
+            names = "--height",
+            paramLabel = "H",
+            description = "Without a state file: give the chain's height from a block explorer instead of typing it.")
+    private Long height;
+
+    @Mixin
+    private ChainWaitsOptions chainWaits;
+
+    @Mixin
+    private WatchOption watch;
+
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "Wait at most about this long for a vote; 600 unless given.")
+    private int seconds = 600;
+
+    @Option(names = "--no-wait", description = "Do not wait for a vote after the key is enrolled.")
+    private boolean noWait;
+
+    /**
+     * @param mark the key signs only above it
+     * @param seen null in a dry run
+     */
+    record Result(
+            String chainId, String publicKey, LedgerReport.Mark mark, boolean dryRun, TakeOverProgress.Seen seen) {}
+
+    ChainTakeOverCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        newChain.check(this);
+        boolean withoutFile = stateFiles.isEmpty() && !newChain.given();
+        require(stateFiles.isEmpty() || !newChain.given(), "give --state or --new-chain, not both");
+        require(
+                !stateFiles.isEmpty() || !chainWaits.given(),
+                "--chain-waits needs --state: only the old signer's state file shows what the key has signed at the"
+                        + " height at which the chain waits");
+        require(height == null || withoutFile, "--height goes with neither --state nor --new-chain");
+        require(height == null || height >= 1, "--height is 1 or more, not " + height);
+        require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        require(!watch.watches() || !stateFiles.isEmpty(), "--watch-blocks needs --state");
+    }
+
+    @Override
+    protected Result run(ChainClient cluster) {
+        MemberConnection connection = cluster.connection();
+        ChainDefinition defined = cluster.inUse(id);
+        KeyId key = defined.key();
+        ChainReading chain =
+                ChainReading.of(connection.configuration(), id, watch.addresses(), environment.clock(), this::say);
+        connection.awaitLeader();
+        Optional<KeyReport> known = KeyHolders.find(connection.ledger().keys(), key);
+        Optional<KeyReport> enrolled = known.filter(one -> !KeyHolders.isSealed(one));
+        List<String> nodeSetup = nodeSetup(defined, connection.configuration());
+        if (enrolled.isEmpty()) {
+            if (known.isPresent()) {
+                requireUnsealable(connection);
+            }
+            if (nodeSetup.isEmpty()) {
+                // A relay with its own list of chains needs no node in the definition.
+                say("warning: the definition of " + id + " names no validator node; add one with `raftkms chain set`");
+            }
+            KeyHolders.require(connection, key, Objects.requireNonNullElse(defined.threshold(), 1), this::say);
+        }
+        LedgerReport.Mark mark;
+        if (!stateFiles.isEmpty()) {
+            mark = fromFile(connection, key, enrolled, chain);
+        } else if (enrolled.isPresent()) {
+            mark = continued(enrolled.get(), chain);
+        } else if (newChain.given()) {
+            mark = newChain.enrol(connection, key, dryRun(), this::line, this::say);
+        } else {
+            mark = fromChain(connection, key, chain, nodeSetup);
+        }
+        if (dryRun()) {
+            return new Result(id, defined.publicKey(), mark, true, null);
+        }
+        say("enrolled: nothing is signed at or below " + Text.mark(mark));
+        if (chainWaits.given()) {
+            say("Restart the validator node if it has already asked: it never repeats a request that was refused.");
+        }
+        TakeOverProgress progress =
+                new TakeOverProgress(connection, key, chain, watch.addresses(), nodeSetup, this::say);
+        TakeOverProgress.Seen seen = noWait ? progress.glance() : progress.await(Duration.ofSeconds(seconds));
+        return new Result(id, defined.publicKey(), mark, false, seen);
+    }
+
+    private void requireUnsealable(MemberConnection connection) {
+        if (newChain.given()) {
+            throw refused(
+                    "the key of " + id + " is sealed, so another signer may have signed with it",
+                    "Leave out --new-chain. Give --rpc, or that signer's newest state file with --state.");
+        }
+        if (!dryRun()) {
+            connection.requireLeader(this::line);
+        }
+    }
+
+    private LedgerReport.Mark continued(KeyReport enrolled, ChainReading chain) {
+        if (enrolled.withoutStateFile() != null && !chain.hasAddresses()) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_UNFINISHED,
+                    id + " was taken over without a state file, so only RPC can confirm its mark",
+                    "Add --rpc with the address of a node of the chain, or give the old signer's state file with --state.");
+        }
+        return enrolled.mark();
+    }
+
+    private LedgerReport.Mark fromFile(
+            MemberConnection connection, KeyId key, Optional<KeyReport> enrolled, ChainReading chain) {
+        List<Path> files = stateFiles.stream().map(environment::path).toList();
+        StateImport importing = new StateImport(environment, connection, key, chainWaits, watch, this::say);
+        if (enrolled.isPresent()
+                && enrolled.get().withoutStateFile() == null
+                && StateImport.position(files).compareTo(enrolled.get().mark().position()) <= 0) {
+            boolean waits = chainWaits.given() && enrolled.get().unconfirmed() != null && !dryRun();
+            return waits
+                    ? importing.finishWaiting(enrolled.get())
+                    : enrolled.get().mark();
+        }
+        if (!chainWaits.given()) {
+            chain.read(rpc -> OtherValidators.whyNotEnough(rpc, address(key)))
+                    .ifPresent(why -> say("warning: " + id + " may need this validator: " + why
+                            + ". If the chain halts, repeat this command with --chain-waits."));
+        }
+        Path own = connection.configuration().file();
+        StateImport.Imported imported = importing.run(
+                ConfigurationOption.valid(own, ConfigurationFile.read(own)),
+                files,
+                new StateImport.Choices(oldSignerStopped, enrolled.isPresent(), false, dryRun()),
+                (other, chosen) -> line(other));
+        imported.description().ifPresent(this::say);
+        Optional.ofNullable(imported.report().note()).ifPresent(note -> say("note: " + note));
+        return imported.report().mark();
+    }
+
+    /** Everything that can refuse comes before the question, so that nobody stops a signer in vain. */
+    private LedgerReport.Mark fromChain(
+            MemberConnection connection, KeyId key, ChainReading chain, List<String> nodeSetup) {
+        long shown = checkedHeight(chain, key);
+        String publicKey = key.publicKey().hex();
+        long floor = Math.max(shown, height == null ? 0 : height);
+        EnrolmentReport plan =
+                connection.call(AdminRoute.IMPORT, ImportRequest.withoutFile(id, publicKey, floor, true));
+        say(id + " is at height " + shown + ", and its recent commits have more than two thirds without this key");
+        if (dryRun()) {
+            return plan.mark();
+        }
+        if (height == null && !chainWaits.yes()) {
+            new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
+                    .require(
+                            String.valueOf(shown),
+                            "Check in a block explorer that the chain has just passed this height, and type it: ",
+                            "the height " + shown);
+        }
+        if (!oldSignerStopped) {
+            StateImport.askWhetherStopped("Stop the old signer now. " + String.join(" ", nodeSetup));
+        }
+        // The old signer has signed on while the operator answered.
+        floor = Math.max(
+                floor, chain.read(rpc -> Optional.of(rpc.current().height())).orElse(floor));
+        return connection
+                .onLeader(AdminRoute.IMPORT, ImportRequest.withoutFile(id, publicKey, floor, false), this::line)
+                .mark();
+    }
+
+    /** The newest block of a chain that goes on without the key. */
+    private long checkedHeight(ChainReading chain, KeyId key) {
+        String withFile = "stop the old signer, and give its state file with --state";
+        if (!chain.hasAddresses()) {
+            throw refused(
+                    id + " has no rpc, so the cluster cannot find out where the chain is",
+                    "Add --rpc with the address of a node of the chain, or " + withFile
+                            + ". If the key has never signed on this chain, add --new-chain.");
+        }
+        try {
+            Optional<String> needed = chain.require(rpc -> OtherValidators.whyNotEnough(rpc, address(key)));
+            if (needed.isEmpty()) {
+                needed = chain.require(rpc -> HaltedChain.find(rpc, environment.clock()))
+                        .map(halted -> "it is halted at height " + halted.waitsAt());
+            }
+            if (needed.isPresent()) {
+                throw refused(
+                        id + " may halt because it needs this validator: " + needed.get()
+                                + ". Without new blocks, RPC cannot confirm a mark",
+                        "Instead, " + withFile + ". If the chain is halted by then, add --chain-waits.");
+            }
+            long newest =
+                    chain.require(rpc -> Optional.of(rpc.current().height())).orElseThrow();
+            if (height != null && height - newest > AHEAD) {
+                throw refused(
+                        "--height is " + height + ", but RPC shows " + id + " at height " + newest,
+                        "Check the height. If it is right, the RPC node is behind: give another one with --rpc.");
+            }
+            return newest;
+        } catch (IOException e) {
+            throw refused(
+                    id + " cannot be read: " + e.getMessage(), "Give another node with --rpc, or " + withFile + ".");
+        }
+    }
+
+    /** One sentence for each validator node. */
+    private static List<String> nodeSetup(ChainDefinition defined, Configuration configuration) {
+        Stream<String> direct = DefinedChains.addTo(configuration, Map.of(defined.id(), defined)).validators().stream()
+                .filter(node -> node.chainId().equals(defined.id()))
+                .map(node -> setup("the node", listenLine(node)));
+        Stream<String> relayed = defined.relays().stream()
+                .map(node -> setup(
+                        "the node on the host of relay " + node.relay(), listenLine("tcp://127.0.0.1:" + node.port())));
+        return Stream.concat(direct, relayed).toList();
+    }
+
+    private static String setup(String node, String line) {
+        return "Put " + line + " into config.toml of " + node + ", and restart the node.";
+    }
+
+    /** The address of a noise link names the node's peer id here, and that of the members in the node's file. */
+    private static String listenLine(ValidatorSettings node) {
+        if (node.address() instanceof ValidatorAddress.Tcp tcp && tcp.isNoise()) {
+            return NoiseIdentities.peerId(node.secretKey())
+                    .map(tcp::listenLine)
+                    .orElse("a priv_validator_laddr with the peer id of " + node.secretKey());
+        }
+        // A node's file has no pinned node id.
+        return listenLine(node.address().toString().replaceFirst("^tcp://[^@]*@", "tcp://"));
+    }
+
+    private static String listenLine(String address) {
+        return "priv_validator_laddr = \"" + address + "\"";
+    }
+
+    private static String address(KeyId key) {
+        return ConsensusAddress.of(key.publicKey()).hex();
+    }
+
+    /** The same command for another member's configuration file. */
+    private String line(String configuration) {
+        return "raftkms chain take-over " + id + " -c " + configuration + newChain.arguments()
+                + (height == null ? "" : " --height " + height)
+                + (oldSignerStopped ? " --old-signer-stopped" : "")
+                + (chainWaits.yes() ? " --yes" : "")
+                + chainWaits.arguments()
+                + watch.arguments()
+                + (noWait ? " --no-wait" : "")
+                + stateFiles.stream()
+                        .map(file -> " --state " + Text.shellWord(environment.path(file)))
+                        .collect(Collectors.joining());
+    }
+
+    private static CommandException refused(String why, String next) {
+        return new CommandException(MessageCode.TAKE_OVER_REFUSED, why, next);
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (result.dryRun()) {
+            out.println("would take over " + id + ", and sign only above " + Text.mark(result.mark()));
+        } else if (result.seen().block() != null) {
+            out.println("vote in block " + result.seen().block() + ": the cluster signs for " + id);
+        } else if (noWait) {
+            out.println(id + " is enrolled. To follow it to its first vote, repeat the command without --no-wait.");
+        } else {
+            out.println("precommit signed: the cluster signs for " + id
+                    + ". Without rpc, check in a block explorer that" + " its votes arrive.");
+        }
+    }
+}

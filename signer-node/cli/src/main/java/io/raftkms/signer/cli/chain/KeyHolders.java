@@ -1,0 +1,125 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.DefinedChain;
+import io.raftkms.signer.service.report.MemberFacts;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Checks that the members can sign with a key, before a command makes the validator depend on that. */
+final class KeyHolders {
+    /** A member opens a key a moment after it has accepted the definition. */
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+
+    private KeyHolders() {}
+
+    /**
+     * A member that does not answer only gets a warning.
+     *
+     * @param needed how many members sign together
+     * @throws CommandException {@code TAKE_OVER_REFUSED} if a member that answers cannot use the key, or no link could work
+     */
+    static void require(MemberConnection connection, KeyId key, int needed, Consumer<String> say) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        List<ClusterReport.Member> members = withKeys(connection);
+        while (!lacking(members, key).isEmpty() && System.nanoTime() - deadline < 0) {
+            TakeOverProgress.pause();
+            members = withKeys(connection);
+        }
+        List<String> lacking = lacking(members, key);
+        if (!lacking.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    "the key of " + key.chainId() + " is missing or unusable on " + String.join(", ", lacking),
+                    "Give these members the key: repeat `raftkms chain add` with --key, or fix their key device.");
+        }
+        List<String> silent = members.stream()
+                .filter(member -> member.facts() == null)
+                .map(ClusterReport.Member::name)
+                .toList();
+        if (members.size() - silent.size() < needed) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    needed + " members sign together, and there is no answer from " + String.join(", ", silent),
+                    "Start these members.");
+        }
+        silent.forEach(name -> say.accept("warning: member " + name + " does not answer, and may lack the key"));
+        requireLinks(members, key.chainId(), say);
+    }
+
+    /** One member that can dial the node is enough, but a node admits only one noise identity. */
+    private static void requireLinks(List<ClusterReport.Member> members, String chainId, Consumer<String> say) {
+        Map<String, DefinedChain> reports = new TreeMap<>();
+        members.stream()
+                .filter(member -> member.facts() != null)
+                .forEach(member -> member.facts().chains().defined().stream()
+                        .filter(chain -> chain.chainId().equals(chainId))
+                        .forEach(chain -> reports.put(member.name(), chain)));
+        List<String> faults = reports.entrySet().stream()
+                .filter(report -> report.getValue().fault() != null)
+                .map(report ->
+                        "member " + report.getKey() + ": " + report.getValue().fault())
+                .toList();
+        if (!faults.isEmpty() && faults.size() == reports.size()) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    "no member is ready for " + chainId + ": " + String.join("; ", faults));
+        }
+        faults.forEach(fault -> say.accept("warning: " + fault));
+        if (reports.values().stream()
+                        .map(DefinedChain::noiseIdentity)
+                        .filter(Objects::nonNull)
+                        .distinct()
+                        .count()
+                > 1) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    "the members dial the node of " + chainId
+                            + " with different noise identities, and a node admits only one",
+                    "Copy " + ValidatorSettings.DEFAULT_SECRET_KEY
+                            + " from one member to the others, and reload them.");
+        }
+    }
+
+    private static List<ClusterReport.Member> withKeys(MemberConnection connection) {
+        return connection.awaitLeader().members().stream()
+                .filter(member -> !member.witness() && !"listener".equals(member.role()))
+                .toList();
+    }
+
+    private static List<String> lacking(List<ClusterReport.Member> members, KeyId key) {
+        return members.stream()
+                .filter(member ->
+                        member.facts() != null && !member.facts().keys().contains(MemberFacts.Key.of(key, true)))
+                .map(ClusterReport.Member::name)
+                .toList();
+    }
+
+    /** The key among the enrolled ones. */
+    static Optional<KeyReport> find(List<KeyReport> enrolled, KeyId key) {
+        return enrolled.stream()
+                .filter(one -> one.chainId().equals(key.chainId())
+                        && one.publicKey().equals(key.publicKey().hex()))
+                .findFirst();
+    }
+
+    static boolean isSealed(KeyReport key) {
+        return key.state().equals(KeyReport.SEALED);
+    }
+
+    /** Whether the key is paused at every height, and not only from a planned halt on. */
+    static boolean isPaused(KeyReport key) {
+        return key.state().equals("paused") && key.pausedFrom() == null;
+    }
+}

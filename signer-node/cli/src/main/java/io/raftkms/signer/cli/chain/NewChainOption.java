@@ -1,0 +1,65 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.service.api.EnrolRequest;
+import io.raftkms.signer.service.api.EnrolmentReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import picocli.CommandLine.Option;
+
+/** {@code --new-chain} and {@code --initial-height}, and the enrolment that follows from them. */
+final class NewChainOption {
+    @Option(
+            names = "--new-chain",
+            description =
+                    "State that the key has never signed on this chain, and that no other signer will use it there.")
+    private boolean given;
+
+    @Option(
+            names = "--initial-height",
+            paramLabel = "H",
+            description = "First height of the new chain; 1 unless given.")
+    private Long initialHeight;
+
+    boolean given() {
+        return given;
+    }
+
+    void check(BaseCommand command) {
+        command.require(given || initialHeight == null, "--initial-height needs --new-chain");
+        command.require(first() >= 1, "--initial-height is 1 or more, not " + initialHeight);
+    }
+
+    long first() {
+        return initialHeight == null ? 1 : initialHeight;
+    }
+
+    /**
+     * Enrols the key on a new chain, and returns its mark.
+     *
+     * @param line the command line for another member's configuration file
+     */
+    LedgerReport.Mark enrol(
+            MemberConnection connection, KeyId key, boolean dryRun, UnaryOperator<String> line, Consumer<String> say) {
+        if (dryRun) {
+            return LedgerReport.Mark.of(HeightRoundStep.endOf(first() - 1));
+        }
+        EnrolmentReport report = connection.onLeader(
+                AdminRoute.INIT,
+                new EnrolRequest(key.chainId(), key.publicKey().hex(), first(), null, null, null),
+                line);
+        Optional.ofNullable(report.note()).ifPresent(note -> say.accept("note: " + note));
+        return report.mark();
+    }
+
+    /** The same options as command line arguments. */
+    String arguments() {
+        return (given ? " --new-chain" : "") + (initialHeight == null ? "" : " --initial-height " + initialHeight);
+    }
+}

@@ -1,0 +1,297 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.rpc.ChainReading;
+import io.raftkms.signer.service.api.ConfirmReport;
+import io.raftkms.signer.service.api.ConfirmRequest;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ChainState;
+import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.LinkFacts;
+import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.service.rpc.ChainSignatures;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.reason.PositionText;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Follows a chain from its enrolment to its first vote, and prints each step when it has seen it. It changes nothing
+ * itself, except that it gives the leader the RPC addresses of the command line.
+ */
+final class TakeOverProgress {
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(200);
+
+    /** A node that already listens for a signer connects within this time. */
+    private static final Duration CONNECT = Duration.ofMillis(1500);
+
+    private static final int COMMITS = 5;
+
+    /** A leader may fail in the middle of a take-over. */
+    private static final Set<MessageCode> PASSING =
+            EnumSet.of(MessageCode.NO_LEADER, MessageCode.NOT_THE_LEADER, MessageCode.OUTCOME_UNKNOWN);
+
+    /** States that waiting does not end. */
+    private static final Set<ChainState> STUCK = EnumSet.of(
+            ChainState.KEY_UNUSABLE,
+            ChainState.NOT_IN_VALIDATOR_SET,
+            ChainState.HALTED,
+            ChainState.MISSING_FROM_COMMITS);
+
+    private final MemberConnection connection;
+    private final KeyId key;
+    private final ChainReading chain;
+    private final List<String> givenRpc;
+    private final List<String> nodeSetup;
+    private final Consumer<String> say;
+    private final Set<String> said = new HashSet<>();
+
+    private Optional<KeyReport> state = Optional.empty();
+    private Optional<ChainStatus> status = Optional.empty();
+    private boolean connected;
+    private LedgerReport.Mark firstSigned;
+    private boolean precommitted;
+    private Long block;
+
+    /**
+     * What was seen.
+     *
+     * @param firstSigned the first position at which this command saw a signature; null if it saw none
+     * @param block the block whose commit has a vote; null if none was seen, and without RPC
+     */
+    record Seen(boolean nodeConnected, boolean markConfirmed, LedgerReport.Mark firstSigned, Long block) {}
+
+    /** @param nodeSetup what the operator has to do if no node connects */
+    TakeOverProgress(
+            MemberConnection connection,
+            KeyId key,
+            ChainReading chain,
+            List<URI> givenRpc,
+            List<String> nodeSetup,
+            Consumer<String> say) {
+        this.connection = connection;
+        this.key = key;
+        this.chain = chain;
+        this.givenRpc = givenRpc.stream().map(URI::toString).toList();
+        this.nodeSetup = nodeSetup;
+        this.say = say;
+    }
+
+    /** Looks once, and does not wait for a vote. */
+    Seen glance() {
+        awaitEnrolment();
+        look(true);
+        return seen();
+    }
+
+    /**
+     * Waits until a vote is in a block or, without RPC, until a precommit is signed.
+     *
+     * @throws CommandException {@code TAKE_OVER_UNFINISHED} after the limit, or if the key is paused or sealed
+     */
+    Seen await(Duration limit) {
+        awaitEnrolment();
+        long began = System.nanoTime();
+        while (true) {
+            Duration waited = Duration.ofNanos(System.nanoTime() - began);
+            boolean late = waited.compareTo(limit) >= 0;
+            look(late || waited.compareTo(CONNECT) >= 0);
+            if (chain.hasAddresses() ? block != null : precommitted) {
+                return seen();
+            }
+            if (late) {
+                throw unfinished();
+            }
+            pause();
+        }
+    }
+
+    /** A follower applies the enrolment or the unsealing a moment after the leader. */
+    private void awaitEnrolment() {
+        long began = System.nanoTime();
+        while (KeyHolders.find(connection.ledger().keys(), key).stream().allMatch(KeyHolders::isSealed)
+                && System.nanoTime() - began < CONNECT.toNanos()) {
+            pause();
+        }
+    }
+
+    private Seen seen() {
+        return new Seen(
+                connected, state.filter(one -> one.unconfirmed() == null).isPresent(), firstSigned, block);
+    }
+
+    private void look(boolean nodeIsDue) {
+        try {
+            ClusterReport report = connection.status();
+            Optional<KeyReport> now = KeyHolders.find(report.keys(), key).filter(one -> !KeyHolders.isSealed(one));
+            if (now.isPresent()) {
+                state = now;
+                status = report.chain(key.chainId());
+                look(report, now.get(), nodeIsDue);
+            } else if (state.isPresent()) {
+                throw new CommandException(
+                        MessageCode.TAKE_OVER_UNFINISHED,
+                        "the key of " + key.chainId() + " was sealed in the meantime",
+                        "Find out who has removed the chain or exported its key.");
+            } else if (nodeIsDue) {
+                // This member is behind, and the leader need not wait for it.
+                askLeaderToConfirm();
+            }
+        } catch (CommandException failed) {
+            if (!PASSING.contains(failed.failures().get(0).code())) {
+                throw failed;
+            }
+            once("waiting for a leader");
+        }
+    }
+
+    private void look(ClusterReport report, KeyReport now, boolean nodeIsDue) {
+        requireNotPaused(now);
+        List<LinkFacts> links = links(report);
+        connected = links.stream().anyMatch(link -> LinkState.ADMITTED.text().equals(link.state()));
+        if (connected) {
+            once("node connected");
+        } else if (nodeIsDue) {
+            once("no node is connected yet");
+            nodeSetup.forEach(this::once);
+        }
+        if (now.unconfirmed() == null) {
+            once("mark confirmed");
+        }
+        if (!now.mark().position().endsHeight() && links.stream().anyMatch(link -> hasSigned(link, now))) {
+            if (firstSigned == null) {
+                firstSigned = now.mark();
+                say.accept("first signature at " + Text.mark(firstSigned));
+            }
+            precommitted |= now.mark().position().step() == Step.PRECOMMIT;
+        }
+        status.filter(line -> STUCK.contains(line.chainState()))
+                .filter(line -> said.add(line.state()))
+                .ifPresent(line -> say.accept(line.cause() + ": " + line.next()));
+        if (firstSigned != null) {
+            findVote();
+        }
+        // This call takes seconds, so the operator first learns what to do about the node.
+        if (now.unconfirmed() != null && block == null && (connected || nodeIsDue)) {
+            askLeaderToConfirm();
+        }
+    }
+
+    /** A link of a chain in raftkms.toml outlives a seal, and may have signed before it. */
+    private static boolean hasSigned(LinkFacts link, KeyReport key) {
+        return link.answers() != null
+                && link.answers().signedMs() != null
+                && link.answers().failures() == 0
+                && PositionText.read(link.lastAsked())
+                        .filter(asked -> asked.compareTo(key.mark().position()) >= 0)
+                        .isPresent();
+    }
+
+    private void requireNotPaused(KeyReport now) {
+        if (KeyHolders.isPaused(now)) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_UNFINISHED,
+                    "the key of " + key.chainId() + " is paused: by an operator, by a recovery, or because another"
+                            + " signer still uses it",
+                    "Make sure that no other signer runs. Then resume the key, and repeat this command: raftkms resume -c "
+                            + Text.shellWord(connection.configuration().file()) + " --chain-id " + key.chainId());
+        }
+    }
+
+    private List<LinkFacts> links(ClusterReport report) {
+        return Stream.concat(
+                        report.answering().stream().flatMap(member -> member.facts().links().stream()),
+                        report.relays().stream()
+                                .filter(RelayReport::reachable)
+                                .flatMap(relay -> relay.links().stream()))
+                .filter(link -> link.chainId().equals(key.chainId()))
+                .toList();
+    }
+
+    /** Repeated, because a new leader does not know the addresses of the command line. */
+    private void askLeaderToConfirm() {
+        if (!chain.hasAddresses()) {
+            return;
+        }
+        try {
+            ConfirmReport answer = connection.call(
+                    AdminRoute.CONFIRM,
+                    new ConfirmRequest(key.chainId(), key.publicKey().hex(), givenRpc));
+            once(answer.confirmed() ? "mark confirmed" : "waiting: " + answer.waiting());
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {
+                throw failed;
+            }
+            once("RPC does not confirm the mark: " + failed.failures().get(0).detail());
+        }
+    }
+
+    /** Below the first signature that was seen here, a vote could be the old signer's. */
+    private void findVote() {
+        ChainSignatures signatures = new ChainSignatures(key);
+        try {
+            block = chain.require(rpc -> {
+                        long newest = rpc.status().height();
+                        for (long height = Math.max(firstSigned.height(), newest - COMMITS + 1);
+                                height <= newest;
+                                height++) {
+                            if (signatures
+                                    .above(HeightRoundStep.ZERO, rpc.commit(height))
+                                    .isPresent()) {
+                                return Optional.of(height);
+                            }
+                        }
+                        return Optional.<Long>empty();
+                    })
+                    .orElse(null);
+        } catch (IOException e) {
+            once("the commits cannot be read: " + e.getMessage());
+        }
+    }
+
+    private CommandException unfinished() {
+        String what = firstSigned == null
+                ? " has not signed yet"
+                : chain.hasAddresses() ? " has no vote in a block yet" : " has not signed a precommit yet";
+        return new CommandException(
+                MessageCode.TAKE_OVER_UNFINISHED,
+                "the key of " + key.chainId() + " is enrolled, but" + what
+                        + status.map(ChainStatus::cause)
+                                .map(cause -> ": " + cause)
+                                .orElse(""));
+    }
+
+    private void once(String line) {
+        if (said.add(line)) {
+            say.accept(line);
+        }
+    }
+
+    /** Waits between two looks at the status. */
+    static void pause() {
+        try {
+            TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "the command was interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package io.raftkms.signer.cli.state;
+
+import picocli.CommandLine.Option;
+
+/** {@code --chain-waits}, and the options that go with it. */
+public final class ChainWaitsOptions {
+    @Option(
+            names = "--chain-waits",
+            description = "State that the chain is halted and waits for this validator, and that nobody has signed"
+                    + " with the key at that height. The key then signs there before the mark is confirmed. Restart"
+                    + " the validator node afterwards.")
+    private boolean chainWaits;
+
+    @Option(names = "--yes", description = "Accept the height that the command finds without asking.")
+    private boolean yes;
+
+    @Option(
+            names = "--ignore-rpc",
+            description = "Do not check --chain-waits against RPC. Give this only if the RPC node is stuck, or does"
+                    + " not serve /consensus_state.")
+    private boolean ignoreRpc;
+
+    public boolean given() {
+        return chainWaits;
+    }
+
+    /** The same options as command line arguments, to run the command on another member. */
+    public String arguments() {
+        return (chainWaits ? " --chain-waits" : "") + (ignoreRpc ? " --ignore-rpc" : "");
+    }
+
+    /** Whether the operator accepts a height without being asked. */
+    public boolean yes() {
+        return yes;
+    }
+
+    boolean ignoresRpc() {
+        return ignoreRpc;
+    }
+}

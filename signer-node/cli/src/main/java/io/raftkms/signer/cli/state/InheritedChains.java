@@ -1,0 +1,120 @@
+package io.raftkms.signer.cli.state;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.growth.Handover;
+import io.raftkms.signer.cli.growth.HandoverKeys;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefinitionsReport;
+import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.UpgradeRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.MemberFacts;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Lets a new cluster define the chains of the cluster from which it was recovered or has grown. The old signatures name
+ * the old cluster, so the asked member signs each definition again. A chain that the new cluster has defined stays as it
+ * is, so repeating this undoes no later change.
+ */
+final class InheritedChains {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
+
+    /** Number of keys in one call, well below the limit for its body. */
+    private static final int AT_ONCE = 50;
+
+    private InheritedChains() {}
+
+    /** If one of the files was handed to this cluster by {@code cluster grow}: defines what was handed over with it. */
+    static void ofGrowth(MemberConnection connection, List<Path> files, Clock clock, Consumer<String> say) {
+        GivenStateFiles.Given file = new GivenStateFiles(files).highest();
+        HandoverKeys handedOver =
+                Handover.containing(file.path(), file.content()).orElse(null);
+        if (handedOver == null
+                || handedOver.chains() == null
+                || !connection.awaitLeader().clusterId().equals(handedOver.clusterId())
+                || missing(connection, handedOver.chains()).isEmpty()) {
+            return;
+        }
+        handedOver.requireFresh(clock.instant());
+        upgradeIfDue(connection);
+        List<RecoverRequest.Key> sealed = handedOver.sealed() == null ? List.of() : handedOver.sealed();
+        for (int from = 0; from < sealed.size(); from += AT_ONCE) {
+            connection.call(
+                    AdminRoute.INHERIT_SEALS,
+                    new RecoverRequest(
+                            handedOver.clusterId(), sealed.subList(from, Math.min(from + AT_ONCE, sealed.size()))));
+        }
+        define(connection, handedOver.chains(), say);
+        // The leader opens the keys a moment after it has accepted their definitions.
+        await(() -> connection.status().answering().stream()
+                .filter(member -> member.facts().leads(member.name()))
+                .anyMatch(leader -> handedOver.keys().stream()
+                        .allMatch(key -> leader.facts()
+                                .keys()
+                                .contains(new MemberFacts.Key(key.chainId(), key.publicKey(), true)))));
+    }
+
+    /**
+     * Defines those of the chains that this cluster does not know. One that is refused keeps no other from being defined.
+     *
+     * @return whether the cluster has a definition of each chain now
+     */
+    static boolean define(MemberConnection connection, List<ChainDefinition> chains, Consumer<String> say) {
+        upgradeIfDue(connection);
+        boolean all = true;
+        for (ChainDefinition chain : missing(connection, chains)) {
+            try {
+                connection.call(AdminRoute.DEFINE_CHAIN, new DefineChainRequest(null, chain, false));
+                say.accept("defined " + chain.id() + (chain.removed() ? " as removed" : ""));
+            } catch (CommandException failed) {
+                if (failed.failures().get(0).code() != MessageCode.DEFINITION_REFUSED) {
+                    throw failed;
+                }
+                say.accept(MessageCode.DEFINITION_REFUSED.code() + " " + chain.id() + " is not defined: "
+                        + failed.failures().get(0).detail());
+                all = false;
+            }
+        }
+        return all;
+    }
+
+    private static List<ChainDefinition> missing(MemberConnection connection, List<ChainDefinition> chains) {
+        DefinitionsReport present = connection.get(AdminRoute.DEFINITIONS);
+        return chains.stream()
+                .filter(chain -> present.chain(chain.id()).isEmpty())
+                .toList();
+    }
+
+    private static void upgradeIfDue(MemberConnection connection) {
+        if (connection.get(AdminRoute.DEFINITIONS).upgradeDue()) {
+            connection.onLeader(
+                    AdminRoute.FIRST_UPGRADE,
+                    new UpgradeRequest(),
+                    file -> "raftkms cluster finalize-upgrade -c " + file);
+            await(() -> !connection.get(AdminRoute.DEFINITIONS).upgradeDue());
+        }
+    }
+
+    /** Returns also when the time is over: the next call then says what is missing. */
+    private static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try {
+            while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
+                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "the command was interrupted", e);
+        }
+    }
+}
