@@ -927,6 +927,12 @@ public enum MessageCode {
             "Definition not changed",
             "The definition of a chain or a relay cannot be changed like this.",
             "Follow the message."),
+    CHANGE_NOT_CONFIRMED(
+            2540,
+            ExitCode.REFUSED,
+            "Change of chains not confirmed",
+            "The command changes the settings of chains on all members. Nothing was changed.",
+            "Run the command on a terminal and type the confirmation that it asks for, or add --yes."),
     DEFINITION_NOT_ACCEPTED(
             2521,
             ExitCode.FOUND,

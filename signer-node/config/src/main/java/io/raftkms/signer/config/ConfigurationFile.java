@@ -51,7 +51,7 @@ public final class ConfigurationFile {
                 given, (toml, reading) -> toml.contains("relay") ? ofRelay(toml, reading) : ofMember(toml, reading));
     }
 
-    private static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
+    static ConfigurationReading read(Path given, BiFunction<TomlTable, Reading, ConfigurationReading> tables) {
         Path file = given.toAbsolutePath().normalize();
         if (Files.isDirectory(file)) {
             return unreadable(file + " is a directory; " + meantBy(file));

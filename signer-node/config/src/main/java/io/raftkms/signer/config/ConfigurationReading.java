@@ -43,6 +43,14 @@ public sealed interface ConfigurationReading {
         }
     }
 
+    /** The file has definitions of chains, and can be used. */
+    record OfChains(List<ChainsFile.Chain> chains) implements ConfigurationReading {
+        @Override
+        public List<YubiHsmAccess> yubiHsms() {
+            return List.of();
+        }
+    }
+
     /**
      * One error in a configuration file.
      *

@@ -8,9 +8,16 @@ import picocli.CommandLine.Command;
         name = "chain",
         description = "Add, change and remove the chains that the cluster signs for.",
         subcommands = {
-            ChainPushCommand.class,
+            ChainAddCommand.class,
             ChainTakeOverCommand.class,
+            ChainListCommand.class,
+            ChainShowCommand.class,
+            ChainSetCommand.class,
             ChainRenameCommand.class,
-            ChainRemoveCommand.class
+            ChainRemoveCommand.class,
+            ChainPushCommand.class,
+            ChainExportCommand.class,
+            ChainApplyCommand.class,
+            ChainAdoptCommand.class
         })
 public final class ChainCommand extends CommandGroup {}

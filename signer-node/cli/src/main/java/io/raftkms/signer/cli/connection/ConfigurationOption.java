@@ -40,7 +40,7 @@ public final class ConfigurationOption {
             preprocessor = SameFileAgain.class,
             description =
                     "The member's configuration. Default: RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE, then raftkms.toml"
-                            + " or tmkms.toml in the current directory.")
+                            + " or tmkms.toml in the current directory, then in /var/lib/raftkms.")
     private Path given;
 
     ConfigurationOption(Environment environment) {
@@ -115,10 +115,12 @@ public final class ConfigurationOption {
         try {
             return Optional.ofNullable(given)
                     .or(() -> ConfigurationLocation.find(environment.variables(), environment.directory()))
+                    .or(() -> environment.packagedHome().flatMap(ConfigurationOption::packaged))
                     .map(environment::path)
                     .orElseThrow(() -> new CommandException(
                             MessageCode.CONFIGURATION_MISSING,
                             "no " + String.join(" or ", ConfigurationLocation.NAMES) + " in " + environment.directory()
+                                    + environment.packagedHome().map(home -> " or in " + home).orElse("")
                                     + ", and neither " + String.join(" nor ", ConfigurationLocation.VARIABLES)
                                     + " is set"));
         } catch (InvalidPathException e) {
@@ -128,6 +130,18 @@ public final class ConfigurationOption {
                             + e.getMessage(),
                     e);
         }
+    }
+
+    /** Only the member's user may look into the packaged home, so other users cannot tell whether it has a file. */
+    private static Optional<Path> packaged(Path home) {
+        Optional<Path> file = ConfigurationLocation.inHome(home);
+        if (Files.isDirectory(home) && !file.map(Files::isReadable).orElseGet(() -> Files.isExecutable(home))) {
+            throw new CommandException(
+                    MessageCode.CONFIGURATION_UNREADABLE,
+                    "this user may not read the member's configuration in " + home,
+                    "Run the command as the member's user, with `sudo -u raftkms` before it, or name another file with -c.");
+        }
+        return file;
     }
 
     public static ConfigurationReading.Valid valid(Path file, ConfigurationReading reading) {

@@ -31,6 +31,7 @@ public abstract class MemberCommand<T> extends BaseCommand {
         try (MemberConnection connection = new MemberConnection(configuration, err())) {
             T report = ask(connection);
             result.print(report, out -> print(report, out));
+            finish(report);
         }
         return ExitCode.OK.code();
     }
@@ -47,4 +48,7 @@ public abstract class MemberCommand<T> extends BaseCommand {
 
     /** Prints the answer for people; {@code --json} prints it without this. */
     protected abstract void print(T report, PrintWriter out);
+
+    /** Runs after the answer was printed. A command that has done only a part of its work fails here. */
+    protected void finish(T report) {}
 }

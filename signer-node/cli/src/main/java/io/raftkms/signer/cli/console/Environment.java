@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.console;
 
+import java.util.Optional;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -10,8 +11,16 @@ import java.util.Map;
  *
  * @param variables environment variables
  * @param directory the current directory, absolute
+ * @param packagedHome where the package and the systemd unit keep a member, whether this host has one or not; empty if
+ *     commands must not look there
  */
-public record Environment(Clock clock, SecureRandom random, Map<String, String> variables, Path directory) {
+public record Environment(
+        Clock clock, SecureRandom random, Map<String, String> variables, Path directory, Optional<Path> packagedHome) {
+    /** For commands that run inside another command or a test: they never find the packaged member. */
+    public Environment(Clock clock, SecureRandom random, Map<String, String> variables, Path directory) {
+        this(clock, random, variables, directory, Optional.empty());
+    }
+
     public Environment {
         variables = Map.copyOf(variables);
     }
@@ -26,6 +35,7 @@ public record Environment(Clock clock, SecureRandom random, Map<String, String> 
                 Clock.systemUTC(),
                 new SecureRandom(),
                 System.getenv(),
-                Path.of("").toAbsolutePath());
+                Path.of("").toAbsolutePath(),
+                Optional.of(Path.of("/var/lib/raftkms")));
     }
 }

@@ -133,7 +133,8 @@ public final class ClusterHomes {
             if (member.id().isWitness()) {
                 return;
             }
-            if (NoiseIdentities.areNeeded(plan)) {
+            // A chain that is added later may have a node on noise://.
+            if (plan.chainId() == null || NoiseIdentities.areNeeded(plan)) {
                 shared.write(Path.of(HomeLayout.CONNECTION_KEY), home);
             } else {
                 HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);

@@ -13,6 +13,7 @@ import java.util.Optional;
 /**
  * Describes a cluster whose homes are to be made.
  *
+ * @param chainId null for a cluster that begins without a chain
  * @param validators addresses of the validator nodes, in the form of the configuration
  * @param allowEven whether the number of members may be even
  * @param relay name of the relay that dials the validator nodes; empty if the members dial them

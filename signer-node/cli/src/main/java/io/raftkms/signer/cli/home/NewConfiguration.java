@@ -50,6 +50,9 @@ public final class NewConfiguration {
     static String forNewCluster(ClusterPlan cluster, MemberPlan self, Optional<SoftsignFormat> format) {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
+        if (cluster.chainId() == null) {
+            return toml.append("# The cluster defines the chains: see docs/chains.md.\n").toString();
+        }
         if (self.id().isWitness()) {
             appendOfWitness(toml, List.of(cluster.chainId()));
             return toml.toString();

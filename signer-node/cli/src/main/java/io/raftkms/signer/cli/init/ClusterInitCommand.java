@@ -26,6 +26,11 @@ public final class ClusterInitCommand extends NewClusterCommand {
     }
 
     @Override
+    protected boolean canBeginWithoutChain() {
+        return true;
+    }
+
+    @Override
     public Integer call() {
         NewClusterReport report = write(plan(), Optional.empty());
         result.print(report.json(), report::print);

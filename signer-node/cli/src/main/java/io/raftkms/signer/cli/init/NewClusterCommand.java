@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.init;
 
+import java.util.Objects;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -44,7 +45,10 @@ public abstract class NewClusterCommand extends BaseCommand {
 
     private static final int MAX_MEMBERS = 9;
 
-    @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain to sign on.")
+    @Option(
+            names = "--chain-id",
+            paramLabel = "ID",
+            description = "The chain to sign on. Leave it out of `cluster init` to add all chains later with `chain add`.")
     private String chainId;
 
     @Option(
@@ -58,11 +62,10 @@ public abstract class NewClusterCommand extends BaseCommand {
 
     @Option(
             names = "--validator",
-            required = true,
             paramLabel = "ADDRESS",
             description = "A validator node's priv_validator_laddr, as the members reach it: " + ValidatorAddress.FORM
                     + ". If repeated, the nodes belong to one validator with one key.")
-    private List<String> validators;
+    private List<String> validators = List.of();
 
     @Option(
             names = "--relay",
@@ -117,7 +120,15 @@ public abstract class NewClusterCommand extends BaseCommand {
 
     /** The cluster that the options describe, with a new cluster id; fails if they contradict each other. */
     public final ClusterPlan plan() {
-        requireChainId(this, chainId);
+        if (chainId == null) {
+            require(canBeginWithoutChain(), "Missing required option: '--chain-id=ID'");
+            require(
+                    validators.isEmpty() && relay == null && key == null && !threshold.isGiven(),
+                    "--validator, --relay, --key and --threshold need --chain-id");
+        } else {
+            requireChainId(this, chainId);
+            require(!validators.isEmpty(), "Missing required option: '--validator=ADDRESS'");
+        }
         requireValidators(this, validators);
         require(members.size() <= MAX_MEMBERS, "a cluster has at most " + MAX_MEMBERS + " members");
         require(
@@ -139,7 +150,7 @@ public abstract class NewClusterCommand extends BaseCommand {
         byte[] suffix = new byte[4];
         environment.random().nextBytes(suffix);
         ClusterPlan plan = new ClusterPlan(
-                chainId + "-" + HexFormat.of().formatHex(suffix),
+                Objects.requireNonNullElse(chainId, "raftkms") + "-" + HexFormat.of().formatHex(suffix),
                 chainId,
                 MemberPlans.of(members, this),
                 validators,
@@ -149,6 +160,11 @@ public abstract class NewClusterCommand extends BaseCommand {
                 Optional.ofNullable(relay));
         threshold.check(this, plan, key != null);
         return plan;
+    }
+
+    /** Whether {@code --chain-id} may be left out. */
+    protected boolean canBeginWithoutChain() {
+        return false;
     }
 
     public static void requireChainId(BaseCommand command, String chainId) {

@@ -128,8 +128,12 @@ public record NewClusterReport(
     }
 
     private void printMovingIn(PrintWriter out) {
-        String chain = Text.shellWord(plan.chainId());
         out.println();
+        if (plan.chainId() == null) {
+            out.println("The cluster has no chain yet. Start the members, then follow docs/chains.md.");
+            return;
+        }
+        String chain = Text.shellWord(plan.chainId());
         if (shared.isPresent() && !keyImported) {
             out.println("To move the validator to this cluster, follow docs/threshold.md: \"Come from Horcrux\", or"
                     + " \"Make the shares\".");

@@ -110,6 +110,10 @@ public final class ThresholdOptions {
         }
     }
 
+    boolean isGiven() {
+        return threshold != null;
+    }
+
     /** Empty without {@code --threshold}. */
     Optional<SharedKey> sharedKey(ClusterPlan plan, boolean withKey) {
         return Optional.ofNullable(threshold)

@@ -14,6 +14,7 @@ import io.raftkms.signer.service.api.EnrolRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.api.FileChainsReport;
 import io.raftkms.signer.service.api.FreeReport;
 import io.raftkms.signer.service.api.FreeRequest;
 import io.raftkms.signer.service.api.GroupReport;
@@ -180,6 +181,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<Void, DefinitionsReport> DEFINITIONS =
             report("/v1/definitions", DefinitionsReport.class, Served.SOCKET);
 
+    /** The member asks every other voter with keys for this report. */
+    public static final AdminRoute<Void, FileChainsReport> FILE_CHAINS =
+            report("/v1/chains/in-files", FileChainsReport.class, Served.SOCKET);
+
     /** The asked member signs the definition, and sends it to the leader itself. */
     public static final AdminRoute<DefineChainRequest, DefineChainReport> DEFINE_CHAIN =
             command("/v1/chains/define", DefineChainRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
@@ -241,6 +246,7 @@ public record AdminRoute<Q, R>(
             FINALIZE_UPGRADE,
             FIRST_UPGRADE,
             DEFINITIONS,
+            FILE_CHAINS,
             DEFINE_CHAIN,
             KEY_HOLDERS,
             PUSH_KEYS,

@@ -10,6 +10,7 @@ import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.AnswersReport;
+import io.raftkms.signer.service.api.FileChainsReport;
 import io.raftkms.signer.service.api.LiveReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.peer.Codec;
@@ -56,6 +57,8 @@ import java.util.concurrent.CompletableFuture;
  *     <td>{@code AnswersView}
  * <tr><td>{@link #MEMBERS}<td>{@code "members"}<td>none<td>{@link NewestMembership}<td>any member<td>
  *     <td>{@code Membership}
+ * <tr><td>{@link #FILE_CHAINS}<td>{@code "file-chains"}<td>none<td>{@link FileChainsReport.Member}<td>any member<td>
+ *     <td>{@code FileChains}
  * <tr><td>{@link #REVOKED_RELAYS}<td>{@code "revoked-relays\n"}<td>a name in each line<td>the text {@code stored}, or
  *     nothing<td>any member<td><td>{@code RevokedRelays}
  * <tr><td>{@link #RETURN_GUESS}<td>{@code "return "}<td>a log entry<td>none<td>the member that made the guess<td>the same
@@ -97,6 +100,9 @@ public final class PeerCalls {
 
     public static final PeerCall<Nothing, NewestMembership> MEMBERS =
             question("members", "members", NewestMembership.class);
+
+    public static final PeerCall<Nothing, FileChainsReport.Member> FILE_CHAINS =
+            question("chains in the file", "file-chains", FileChainsReport.Member.class);
 
     /** The reply says whether the member has stored the names. */
     public static final PeerCall<Set<String>, Boolean> REVOKED_RELAYS = new PeerCall<>(
@@ -168,7 +174,7 @@ public final class PeerCalls {
 
     /** The calls in the order of the table. */
     public static final List<PeerCall<?, ?>> ALL =
-            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, HELD_KEYS, GIVE_KEYS, DEFINE, COMMAND);
+            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, FILE_CHAINS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, HELD_KEYS, GIVE_KEYS, DEFINE, COMMAND);
 
     private PeerCalls() {}
 

@@ -8,6 +8,7 @@ import io.raftkms.signer.service.admin.CommandForwarding;
 import io.raftkms.signer.service.admin.ConfirmCommands;
 import io.raftkms.signer.service.admin.DefinitionCommands;
 import io.raftkms.signer.service.admin.ExportCommands;
+import io.raftkms.signer.service.admin.FileChains;
 import io.raftkms.signer.service.admin.ForwardedCommands;
 import io.raftkms.signer.service.admin.GroupCommands;
 import io.raftkms.signer.service.admin.GuessCommands;
@@ -79,6 +80,8 @@ final class AdminSide {
                 new MarkCheck(member, keys::chains, links.blocking(), System::nanoTime));
         ExportSignatures signatures =
                 new ExportSignatures(keys, startup.configuration().tls(), startup.random());
+        FileChains fileChains = new FileChains(member, startup.configuration().file(), links.blocking());
+        cluster.calls().serve(PeerCalls.FILE_CHAINS, fileChains);
         return List.of(
                 new CommandForwarding(member, view),
                 router -> cluster.calls()
@@ -104,6 +107,7 @@ final class AdminSide {
                 links.revoked(),
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),
+                fileChains,
                 new LeadershipCommands(member, view, parts.health().drain()),
                 links.drills().routes(view),
                 new PageRoutes(member, status.answers()),

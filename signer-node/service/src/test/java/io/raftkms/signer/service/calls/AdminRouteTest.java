@@ -42,6 +42,7 @@ class AdminRouteTest {
                 POST /v1/group/finalize-upgrade UpgradeRequest UpgradeReport SOCKET ANY_MEMBER
                 POST /v1/group/first-upgrade UpgradeRequest UpgradeReport SOCKET VOTERS_WITH_KEYS
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
+                GET /v1/chains/in-files Void FileChainsReport SOCKET NOBODY
                 POST /v1/chains/define DefineChainRequest DefineChainReport SOCKET NOBODY
                 POST /v1/keys/holders KeyHoldersRequest KeyHoldersReport SOCKET NOBODY
                 POST /v1/keys/push KeyPushRequest KeyPushReport SOCKET NOBODY

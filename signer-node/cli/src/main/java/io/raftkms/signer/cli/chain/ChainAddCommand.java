@@ -1,0 +1,289 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.ChainChanges;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code raftkms chain add}. It checks the definitions, pushes the keys, and defines the chains, in this order: no key leaves
+ * this host for a chain that is refused. Each step can be repeated.
+ */
+@Command(
+        name = "add",
+        description = {
+            "Prepare a chain: give its key to the members, and define the chain in the cluster.",
+            "Nothing is signed and no node is dialled until `chain take-over`, so the old signer can go on. Repeat the"
+                    + " command to complete it, for example for a member that was down."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the chain is prepared",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "the configuration, or that of the old signer, has errors",
+            ExitHelp.FILE + "a file cannot be read",
+            ExitHelp.KEY + "the key is damaged or of an unsupported type",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "a chain exists with other values, another chain has its node, or the key was not pushed",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Result> {
+    @Parameters(
+            paramLabel = "ID",
+            arity = "0..*",
+            description = "The chain id, exactly as in the genesis file. With --from: the chains to take; default: all.")
+    private List<String> ids = List.of();
+
+    @Option(
+            names = "--from",
+            paramLabel = "PATH",
+            description = "Take chains, keys and nodes from a tmkms.toml, or from the home of a Horcrux cosigner.")
+    private Path from;
+
+    @Mixin
+    private KeyOptions key;
+
+    @Mixin
+    private ChainOptions settings;
+
+    /**
+     * What {@code --json} prints.
+     *
+     * @param keys null if no chain was prepared
+     */
+    public record Result(boolean dryRun, List<Added> chains, KeyPush.Result keys, List<RefusedChain> refused) {}
+
+    /**
+     * @param already whether the chain had this definition before the command
+     * @param next the command that lets the chain sign; null if its key is enrolled
+     */
+    public record Added(
+            ChainDefinition chain, boolean already, List<ChainText.NodeLine> nodes, List<String> notes, String next) {}
+
+    /** @param before null if the cluster has never defined the chain */
+    private record Step(ChainDefinition before, Added added, GivenKey key) {}
+
+    ChainAddCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        settings.check(this);
+        require(from != null || ids.size() == 1, "give one chain id, or --from");
+        require(from != null || key.isGiven(), "give --key or --public-key");
+        require(!key.isGiven() || ids.size() == 1, "with --from, --key and --public-key need one chain id");
+    }
+
+    @Override
+    protected Result run(ChainClient cluster) {
+        List<IncomingChain> incoming = incoming();
+        KnownChains known = new KnownChains(cluster);
+        List<GivenKey> opened = new ArrayList<>();
+        try {
+            List<Step> steps = new ArrayList<>();
+            List<RefusedChain> refused = new ArrayList<>();
+            for (IncomingChain chain : incoming) {
+                try {
+                    steps.add(plan(chain, known, opened));
+                } catch (CommandException e) {
+                    if (from == null) {
+                        throw e;
+                    }
+                    refused.add(RefusedChain.of(chain.id(), e));
+                }
+            }
+            KeyPush.Result keys = steps.isEmpty() ? null : carryOut(steps, cluster);
+            return new Result(dryRun(), steps.stream().map(Step::added).toList(), keys, refused);
+        } finally {
+            opened.forEach(GivenKey::close);
+        }
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (result.keys() != null) {
+            result.keys().print(out);
+        }
+        for (Added one : result.chains()) {
+            String state = one.already() ? " is defined already" : dryRun() ? " would be added" : " is added";
+            out.println(one.chain().id() + state
+                    + (one.next() == null
+                            ? ". Its key is enrolled."
+                            : ". The cluster does not sign for it until the take-over."));
+            one.notes().forEach(note -> out.println("  " + note));
+            one.nodes().forEach(node -> node.print(out));
+            if (one.next() != null) {
+                out.println("  Stop the old signer for good, then run:");
+                out.println("    " + one.next());
+            }
+        }
+        if (dryRun()) {
+            out.println(ChainText.DRY_RUN);
+        }
+    }
+
+    @Override
+    protected void finish(Result result) {
+        RefusedChain.requireNone(result.refused());
+    }
+
+    private List<IncomingChain> incoming() {
+        if (from == null) {
+            String id = ids.get(0);
+            return List.of(new IncomingChain(
+                    id,
+                    () -> key.read(environment),
+                    IncomingChain.withNodes(id, List.of()),
+                    List.of(),
+                    List.of(),
+                    List.of()));
+        }
+        List<IncomingChain> all = ofOldSigner(environment.path(from));
+        List<String> found = all.stream().map(IncomingChain::id).toList();
+        require(!found.isEmpty(), from + " has no chain");
+        ids.forEach(id -> require(found.contains(id), from + " has no chain " + id + Text.meant(id, found)));
+        List<IncomingChain> chosen = all.stream()
+                .filter(chain -> ids.isEmpty() || ids.contains(chain.id()))
+                .toList();
+        require(
+                chosen.size() == 1 || !settings.namesAddress(),
+                "--validator, --rpc and the port of --relay belong to one chain: give its id");
+        return chosen;
+    }
+
+    private List<IncomingChain> ofOldSigner(Path path) {
+        if (path.endsWith(HorcruxChains.CONFIGURATION)) {
+            return new HorcruxChains(path.getParent()).chains(key.threshold());
+        }
+        if (Files.exists(path.resolve(HorcruxChains.CONFIGURATION))) {
+            return new HorcruxChains(path).chains(key.threshold());
+        }
+        return new TmkmsChains(path, environment.directory(), key.threshold()).chains();
+    }
+
+    /** @param opened gets the chain's key, which the caller closes */
+    private Step plan(IncomingChain chain, KnownChains known, List<GivenKey> opened) {
+        known.requireNotInFiles(chain.id(), this::commandLine);
+        ChainDefinition before = known.definition(chain.id()).orElse(null);
+        boolean exists = before != null && !before.removed();
+        require(
+                exists || from != null || settings.namesNodes(),
+                "give the chain's node: --relay NAME, or --validator ADDRESS");
+        chain.settings().obstacle().ifPresent(why -> {
+            throw new CommandException(MessageCode.DEFINITION_REFUSED, why, "Add it without --from.");
+        });
+        GivenKey given = key.isGiven() ? key.read(environment) : chain.key().get();
+        opened.add(given);
+        ChainDefinition wanted;
+        try {
+            wanted = exists ? repeated(before, given, known) : settings.applyTo(start(chain, given), known.freePorts());
+        } catch (IllegalArgumentException e) {
+            if (from == null) {
+                throw usage(e.getMessage());
+            }
+            throw new CommandException(MessageCode.DEFINITION_REFUSED, e.getMessage(), e);
+        }
+        known.plan(wanted);
+        return new Step(before, added(chain, wanted, exists, known), given);
+    }
+
+    /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */
+    private ChainDefinition repeated(ChainDefinition present, GivenKey given, KnownChains known) {
+        ChainChanges.requireAllowed(
+                List.of(present),
+                ChainDraft.plain(present.id(), given.publicKey().hex(), given.threshold()));
+        ChainDefinition wanted = settings.applyTo(present, known.freePorts());
+        if (!wanted.equals(present)) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    present.id() + " exists with other settings",
+                    "To change them, run: "
+                            + commandLine("chain set " + present.id() + ChainOptions.between(present, wanted)));
+        }
+        return present;
+    }
+
+    /** The chain as the old signer has it. Nodes in the options replace its nodes. */
+    private ChainDefinition start(IncomingChain chain, GivenKey given) {
+        ChainDefinition old = chain.settings().definition(given.publicKey().hex(), given.threshold());
+        if (!settings.namesNodes()) {
+            if (!chain.sockets().isEmpty()) {
+                throw new CommandException(
+                        MessageCode.DEFINITION_REFUSED,
+                        "its node listens on " + chain.sockets().get(0) + ", and a definition cannot name a socket",
+                        "Run this command again with --relay or --validator.");
+            }
+            return old;
+        }
+        ChainDraft draft = new ChainDraft(old);
+        draft.validators = List.of();
+        draft.sharedKey = false;
+        // A relay takes the place of a signer on the node's host, so the node can keep its port.
+        List<ValidatorAddress.Tcp> local = onLoopback(old);
+        if (local.size() == 1 && settings.firstRelay().isPresent()) {
+            draft.relays =
+                    List.of(new RelayNode(settings.firstRelay().get(), local.get(0).port()));
+        }
+        return draft.definition();
+    }
+
+    private Added added(IncomingChain chain, ChainDefinition wanted, boolean already, KnownChains known) {
+        List<String> notes = new ArrayList<>(chain.notes());
+        notes.addAll(known.warnings(wanted));
+        if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
+            notes.add("The chain has no node yet. Before the take-over, name its node with --validator or --relay of: "
+                    + commandLine("chain set " + wanted.id()));
+        }
+        if (!onLoopback(wanted).isEmpty() && !known.isOnOneHost()) {
+            notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
+        }
+        Optional<KeyReport> enrolled = known.enrolled(wanted);
+        boolean sealed = enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
+        if (sealed) {
+            notes.add("Its key stays sealed. Run the take-over on the leader.");
+        }
+        String state = chain.stateFiles().stream()
+                .map(file -> " " + Text.shellWord(file))
+                .collect(Collectors.joining("", chain.stateFiles().isEmpty() ? "" : " --state", ""));
+        String next = enrolled.isEmpty() || sealed ? commandLine("chain take-over " + wanted.id() + state) : null;
+        return new Added(wanted, already, known.nodeLines(wanted), notes, next);
+    }
+
+    private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
+        cluster.upgradeIfDue();
+        cluster.check(steps.get(0).before(), steps.get(0).added().chain());
+        KeyPush.Result pushed = new KeyPush(cluster.connection(), err(), key.yes())
+                .give(steps.stream().map(Step::key).toList(), dryRun());
+        if (!dryRun()) {
+            steps.forEach(step -> cluster.define(step.before(), step.added().chain()));
+        }
+        return pushed;
+    }
+
+    private static List<ValidatorAddress.Tcp> onLoopback(ChainDefinition chain) {
+        return chain.validators().stream()
+                .map(address -> (ValidatorAddress.Tcp)
+                        ValidatorAddress.parse(address, Path.of("/")).orElseThrow())
+                .filter(node -> SocketAddressText.isLoopback(node.host()))
+                .toList();
+    }
+}

@@ -1,0 +1,272 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.FileChain;
+import io.raftkms.signer.service.api.FileChainsReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code raftkms chain adopt}. A definition replaces the settings in every member's file, so a chain moves only if all
+ * members have the same settings and the same key for it. Keys stay where they are.
+ */
+@Command(
+        name = "adopt",
+        description = {
+            "Move the chains of this member's raftkms.toml into the cluster, while they sign.",
+            "The command edits no file. It prints which tables you can delete afterwards."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the cluster defines the chains",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "a chain cannot be moved; the other chains were moved",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.Result> {
+    @Parameters(paramLabel = "ID", arity = "0..*", description = "The chains to move. Default: all in the file.")
+    private List<String> ids = List.of();
+
+    @Option(names = "--yes", description = "Go on without asking if the file of a member cannot be compared.")
+    private boolean yes;
+
+    /** What {@code --json} prints. */
+    public record Result(boolean dryRun, List<Adopted> chains, List<RefusedChain> refused) {}
+
+    /**
+     * @param already whether the cluster defined the chain before this command
+     * @param keep what has to stay in the files of members and relays, one sentence each
+     * @param tablesCanGo whether {@code [[chain]]} and {@code [[validator]]} can be deleted from this member's file
+     */
+    public record Adopted(ChainDefinition chain, boolean already, boolean tablesCanGo, List<String> keep) {}
+
+    ChainAdoptCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration file) {
+        List<String> known = file.chains().stream().map(ChainSettings::id).toList();
+        for (String id : ids) {
+            if (!known.contains(id)) {
+                throw new CommandException(
+                        MessageCode.CONFIGURATION_UNKNOWN_CHAIN,
+                        file.file() + " has no chain " + id + Text.meant(id, known));
+            }
+        }
+    }
+
+    @Override
+    protected Result run(ChainClient cluster) {
+        Configuration file = cluster.connection().configuration();
+        KnownChains known = new KnownChains(cluster);
+        FileChainsReport files = cluster.connection().get(AdminRoute.FILE_CHAINS);
+        List<Adopted> adopted = new ArrayList<>();
+        List<RefusedChain> refused = new ArrayList<>();
+        for (ChainSettings chain : file.chains()) {
+            if (!ids.isEmpty() && !ids.contains(chain.id())) {
+                continue;
+            }
+            try {
+                Optional<ChainDefinition> present = known.definition(chain.id());
+                ChainDefinition wanted = present.orElseGet(() -> definition(FileChain.of(file, chain), files, known));
+                known.plan(wanted);
+                adopted.add(adopted(wanted, present.isPresent(), file, known));
+            } catch (CommandException e) {
+                refused.add(RefusedChain.of(chain.id(), e));
+            }
+        }
+        List<ChainDefinition> moving = adopted.stream()
+                .filter(one -> !one.already())
+                .map(Adopted::chain)
+                .toList();
+        if (!moving.isEmpty()) {
+            cluster.check(null, moving.get(0));
+            confirmWithoutSilentMembers(files);
+            if (!dryRun()) {
+                cluster.upgradeIfDue();
+                moving.forEach(chain -> cluster.define(null, chain));
+            }
+        }
+        return new Result(dryRun(), adopted, refused);
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (result.chains().isEmpty() && result.refused().isEmpty()) {
+            out.println("The file has no chain to move.");
+        }
+        for (Adopted one : result.chains()) {
+            String id = one.chain().id();
+            if (one.already()) {
+                out.println(id + (one.chain().removed() ? " was removed from the cluster." : " is in the cluster already."));
+            } else {
+                out.println(id + (dryRun() ? " would move into the cluster." : " is in the cluster now."));
+            }
+            if (one.tablesCanGo()) {
+                out.println("  " + (dryRun() ? "Afterwards you" : "You")
+                        + " can delete its [[chain]] and [[validator]] tables, and its id in chain_ids.");
+            }
+            one.keep().forEach(line -> out.println("  " + line));
+        }
+        if (dryRun()) {
+            out.println(ChainText.DRY_RUN);
+        } else if (!result.chains().isEmpty()) {
+            out.println("The definitions now override the files. The advice above is for this member's file: run this"
+                    + " command on each other member before you edit its file.");
+        }
+    }
+
+    @Override
+    protected void finish(Result result) {
+        RefusedChain.requireNone(result.refused());
+    }
+
+    private void confirmWithoutSilentMembers(FileChainsReport files) {
+        List<String> silent = files.members().stream()
+                .filter(member -> member.chains() == null)
+                .map(FileChainsReport.Member::name)
+                .toList();
+        if (silent.isEmpty()) {
+            return;
+        }
+        say("The settings of " + String.join(", ", silent) + " cannot be compared: the member does not answer, or its"
+                + " raftkms.toml has errors. The definitions will replace its settings.");
+        if (!yes && !dryRun()) {
+            new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
+                    .require("yes", "Type yes to go on: ", "yes");
+        }
+    }
+
+    private static ChainDefinition definition(FileChain own, FileChainsReport files, KnownChains known) {
+        own.obstacle().ifPresent(why -> {
+            throw staysInFile(why);
+        });
+        Map<String, List<MemberFacts.Key>> keys = known.keys(own.id());
+        Set<String> publicKeys = keys.values().stream()
+                .flatMap(List::stream)
+                .map(MemberFacts.Key::publicKey)
+                .collect(Collectors.toSet());
+        if (publicKeys.size() > 1) {
+            throw staysInFile("the members have different keys for it");
+        }
+        if (!keys.containsKey(known.status().self())) {
+            throw staysInFile("this member has not loaded its key");
+        }
+        String publicKey = publicKeys.iterator().next();
+        try {
+            ChainDefinition wanted = own.definition(publicKey, threshold(publicKey, known));
+            files.members().forEach(member -> requireSame(wanted, member));
+            return wanted;
+        } catch (IllegalArgumentException e) {
+            throw staysInFile(e.getMessage());
+        }
+    }
+
+    /** Null for a whole key. */
+    private static Integer threshold(String publicKey, KnownChains known) {
+        Set<Optional<Integer>> thresholds = known.status().answering().stream()
+                .map(ClusterReport.Member::facts)
+                .filter(facts ->
+                        facts.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey)))
+                .map(facts -> facts.shares().stream()
+                        .filter(share -> share.publicKey().equals(publicKey))
+                        .map(share -> share.threshold())
+                        .findFirst())
+                .collect(Collectors.toSet());
+        if (thresholds.size() > 1) {
+            throw staysInFile("its key is whole on one member and shared on another, or the thresholds differ");
+        }
+        return thresholds.iterator().next().orElse(null);
+    }
+
+    /** A member whose file lacks the chain loses nothing. */
+    private static void requireSame(ChainDefinition wanted, FileChainsReport.Member member) {
+        for (FileChain other : Objects.requireNonNullElse(member.chains(), List.<FileChain>of())) {
+            if (!other.id().equals(wanted.id())) {
+                continue;
+            }
+            other.obstacle().ifPresent(why -> {
+                throw staysInFile("on member " + member.name() + ", " + why);
+            });
+            List<String> difference =
+                    ChainText.difference(wanted, other.definition(wanted.publicKey(), wanted.threshold()));
+            if (!difference.isEmpty()) {
+                throw staysInFile("member " + member.name() + " has other settings (- here, + there): "
+                        + String.join("; ", difference));
+            }
+        }
+    }
+
+    private static Adopted adopted(ChainDefinition chain, boolean already, Configuration file, KnownChains known) {
+        if (chain.removed()) {
+            return new Adopted(chain, true, true, List.of());
+        }
+        List<String> keep = new ArrayList<>();
+        ChainSettings own = file.chain(chain.id()).orElseThrow();
+        for (ValidatorSettings node : file.validators()) {
+            if (!node.chainId().equals(chain.id())) {
+                continue;
+            }
+            if (node.address() instanceof ValidatorAddress.Unix) {
+                keep.add("Keep its tables: a definition cannot name the socket " + node.address() + ".");
+            } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
+                keep.add("Keep its tables: a definition cannot name the identity key " + node.secretKey() + ".");
+            }
+        }
+        if (own.commits().stream()
+                .flatMap(commits -> commits.addresses().stream())
+                .anyMatch(address -> !FileChain.canBeDefined(address))) {
+            keep.add("Keep its [[chain]] table: an rpc address with a path or a user name stays in the file.");
+        }
+        boolean tablesCanGo = keep.isEmpty();
+        if (tablesCanGo && !(own.keyFormat() instanceof KeyFormat.Hex)) {
+            keep.add("Without its key_format, the log shows the public key in hex.");
+        }
+        file.keysOf(chain.id())
+                .forEach(key -> keep.add("Keep the table of its key under [providers]: " + key.name() + "."));
+        known.status().relays().stream()
+                .filter(relay -> relay.chains().contains(chain.id()))
+                .map(RelayReport::name)
+                .filter(name ->
+                        chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
+                .distinct()
+                .forEach(name -> keep.add("Keep the relay.toml of relay " + name + ": its nodes were not moved."));
+        if (chain.validators().isEmpty() && chain.relays().isEmpty()) {
+            keep.add("The definition names no node. Relays and unix sockets go on as their files say.");
+        }
+        return new Adopted(chain, already, tablesCanGo, keep);
+    }
+
+    private static CommandException staysInFile(String why) {
+        return new CommandException(
+                MessageCode.DEFINITION_REFUSED,
+                why,
+                "The chain works as before. To move it, fix this in raftkms.toml, reload, and run this command again.");
+    }
+}

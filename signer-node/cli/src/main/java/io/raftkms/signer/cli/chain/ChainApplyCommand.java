@@ -1,0 +1,203 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.ChainsFile;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.ChainDefinition;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms chain apply}. It checks the whole file before it changes the first chain. */
+@Command(
+        name = "apply",
+        description = {
+            "Give the chains the definitions in a file that `chain export` wrote. Show the difference first, and ask.",
+            "This never removes a chain, brings back a removed chain, changes a key, or enrols a key."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the chains are defined as in the file",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.CONFIGURATION + "the file or the configuration has errors",
+            ExitHelp.FILE + "the file cannot be read",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "a change is not allowed, or was not confirmed",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.Result> {
+    @Parameters(paramLabel = "FILE", description = "The definitions, as TOML.")
+    private Path file;
+
+    @Option(names = "--yes", description = "Do not ask.")
+    private boolean yes;
+
+    private List<ChainDefinition> wanted;
+
+    /**
+     * What {@code --json} prints.
+     *
+     * @param notInFile the defined chains that the file lacks; they stay
+     * @param removed the chains of the file that were removed; they stay removed
+     */
+    public record Result(boolean dryRun, List<Change> changes, List<String> notInFile, List<String> removed) {}
+
+    /** @param before null for a new chain */
+    public record Change(ChainDefinition before, ChainDefinition chain, List<String> warnings) {}
+
+    ChainApplyCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        Path path = environment.path(file);
+        List<Problem> problems = new ArrayList<>();
+        wanted = new ArrayList<>();
+        for (ChainsFile.Chain chain : ChainsFile.read(path)) {
+            try {
+                wanted.add(definition(chain));
+            } catch (IllegalArgumentException e) {
+                problems.add(new Problem(
+                        chain.spot(), MessageCode.CONFIGURATION_BAD_VALUE, chain.id() + ": " + e.getMessage()));
+            }
+        }
+        if (!problems.isEmpty()) {
+            throw new CommandException(Problem.failures(path, problems));
+        }
+    }
+
+    @Override
+    protected Result run(ChainClient cluster) {
+        Result plan = plan(new KnownChains(cluster));
+        if (plan.changes().isEmpty()) {
+            return plan;
+        }
+        Change first = plan.changes().get(0);
+        cluster.check(first.before(), first.chain());
+        if (dryRun()) {
+            return plan;
+        }
+        printDifference(plan, err());
+        err().flush();
+        if (!yes) {
+            new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
+                    .require("yes", "Type yes to apply these changes: ", "yes");
+        }
+        cluster.upgradeIfDue();
+        plan.changes().forEach(change -> cluster.define(change.before(), change.chain()));
+        return plan;
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (dryRun()) {
+            printDifference(result, out);
+        }
+        if (!result.notInFile().isEmpty()) {
+            out.println("Not in the file, and kept: " + String.join(", ", result.notInFile()));
+        }
+        if (!result.removed().isEmpty()) {
+            out.println("Removed earlier, and skipped: " + String.join(", ", result.removed()));
+        }
+        if (result.changes().isEmpty()) {
+            out.println("There is nothing to change.");
+        } else {
+            out.println(
+                    dryRun()
+                            ? ChainText.DRY_RUN
+                            : "Changed " + Text.counted(result.changes().size(), "chain") + ".");
+        }
+    }
+
+    private Result plan(KnownChains known) {
+        Set<String> inFile = wanted.stream().map(ChainDefinition::id).collect(Collectors.toSet());
+        List<String> notInFile = known.definitions().stream()
+                .filter(chain -> !chain.removed() && !inFile.contains(chain.id()))
+                .map(ChainDefinition::id)
+                .toList();
+        List<String> removed = new ArrayList<>();
+        List<ChainDefinition> pending = new ArrayList<>();
+        for (ChainDefinition chain : wanted) {
+            Optional<ChainDefinition> present = known.definition(chain.id());
+            if (present.filter(ChainDefinition::removed).isPresent()) {
+                removed.add(chain.id());
+            } else if (!present.equals(Optional.of(chain))) {
+                pending.add(chain);
+            }
+        }
+        return new Result(dryRun(), ordered(pending, known), notInFile, removed);
+    }
+
+    /** A chain that takes over the node of another chain comes after the change that frees the node. */
+    private List<Change> ordered(List<ChainDefinition> chains, KnownChains known) {
+        List<Change> changes = new ArrayList<>();
+        List<ChainDefinition> pending = chains;
+        while (!pending.isEmpty()) {
+            List<ChainDefinition> refused = new ArrayList<>();
+            List<Failure> failures = new ArrayList<>();
+            for (ChainDefinition chain : pending) {
+                try {
+                    changes.add(change(chain, known));
+                } catch (CommandException e) {
+                    refused.add(chain);
+                    failures.addAll(e.failures());
+                }
+            }
+            if (refused.size() == pending.size()) {
+                throw new CommandException(failures);
+            }
+            pending = refused;
+        }
+        return changes;
+    }
+
+    private Change change(ChainDefinition chain, KnownChains known) {
+        known.requireNotInFiles(chain.id(), this::commandLine);
+        ChainDefinition before = known.definition(chain.id()).orElse(null);
+        known.plan(chain);
+        List<String> warnings = new ArrayList<>(known.warnings(chain));
+        if (before == null) {
+            warnings.add("The file has no private key. Give the members the key with `raftkms chain add`, unless they"
+                    + " have it already.");
+        }
+        return new Change(before, chain, warnings);
+    }
+
+    private static void printDifference(Result plan, PrintWriter out) {
+        for (Change change : plan.changes()) {
+            out.println(change.chain().id() + (change.before() == null ? " (new)" : ""));
+            ChainText.difference(change.before(), change.chain()).forEach(line -> out.println("  " + line));
+            change.warnings().forEach(warning -> out.println("  " + warning));
+        }
+    }
+
+    private static ChainDefinition definition(ChainsFile.Chain chain) {
+        return new ChainDefinition(
+                chain.id(),
+                chain.publicKey(),
+                chain.threshold().orElse(null),
+                chain.validators(),
+                chain.relays().stream().map(ChainOptions::relayNode).toList(),
+                chain.rpc(),
+                chain.maxHeight().orElse(null),
+                chain.sharedKey(),
+                chain.rawBytes(),
+                chain.guessVotes(),
+                chain.stopOnForeignSignature(),
+                false);
+    }
+}

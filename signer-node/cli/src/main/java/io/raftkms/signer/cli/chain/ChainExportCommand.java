@@ -1,0 +1,63 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.DefinitionsReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+
+/** {@code raftkms chain export}. */
+@Command(
+        name = "export",
+        description = {
+            "Print the definitions of all chains as TOML, for `chain apply`.",
+            "The text has no secret and no mark. It is not a backup of the keys."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the definitions are printed",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.NOT_RUNNING
+        })
+public final class ChainExportCommand extends MemberCommand<ChainExportCommand.Result> {
+    /** What {@code --json} prints. */
+    public record Result(List<ChainDefinition> chains) {}
+
+    ChainExportCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected Result ask(MemberConnection connection) {
+        DefinitionsReport all = connection.get(AdminRoute.DEFINITIONS);
+        List<String> inFile = connection.configuration().chains().stream()
+                .map(ChainSettings::id)
+                .filter(id -> all.chain(id).isEmpty())
+                .toList();
+        if (!inFile.isEmpty()) {
+            say("Not exported, because they are only in "
+                    + connection.configuration().file() + ": " + String.join(", ", inFile));
+        }
+        return new Result(
+                all.chains().stream().filter(chain -> !chain.removed()).toList());
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        out.println("# The chains of a raftkms cluster. `raftkms chain apply` reads this file; see docs/chains.md.");
+        if (result.chains().isEmpty()) {
+            out.println("chain = []");
+        }
+        for (ChainDefinition chain : result.chains()) {
+            out.println();
+            out.println("[[chain]]");
+            ChainText.toml(chain).forEach(out::println);
+        }
+    }
+}

@@ -1,0 +1,77 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.service.report.ChainStatus;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code raftkms chain list}. */
+@Command(
+        name = "list",
+        description = "List the chains: their state, their nodes, and the members that have their key.",
+        exitCodeList = {
+            ExitHelp.OK + "the chains are listed",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.NOT_RUNNING
+        })
+public final class ChainListCommand extends MemberCommand<ChainListCommand.Result> {
+    @Option(names = "--all", description = "Also list the removed chains.")
+    private boolean all;
+
+    /** What {@code --json} prints. */
+    public record Result(List<ChainView> chains) {}
+
+    ChainListCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected Result ask(MemberConnection connection) {
+        return new Result(ChainView.all(new KnownChains(new ChainClient(connection, true))).stream()
+                .filter(chain -> all || !chain.state().equals(ChainView.REMOVED))
+                .toList());
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (result.chains().isEmpty()) {
+            out.println("The cluster has no chain. `raftkms chain add --help` shows how to add one.");
+            return;
+        }
+        Table table = new Table("%-5s  %-5s  %-10s  %-6s  %s", "CHAIN", "STATE", "DEFINED IN", "KEY ON", "NODES");
+        for (ChainView chain : result.chains()) {
+            table.row(chain.chainId(), chain.label(), chain.definedIn(), cell(chain.withKey()), cell(nodes(chain)));
+        }
+        table.print(out);
+        result.chains().stream()
+                .flatMap(chain -> chain.unreachable().stream())
+                .distinct()
+                .forEach(member -> out.println("Member " + member + " does not answer, so its keys are unknown."));
+    }
+
+    /** A chain can have nodes that only the files of members and relays name. */
+    private static List<String> nodes(ChainView chain) {
+        List<String> defined = chain.definition() == null
+                ? List.of()
+                : Stream.concat(ChainText.relays(chain.definition()).stream(), chain.definition().validators().stream())
+                        .toList();
+        return defined.isEmpty() && chain.status() != null
+                ? chain.status().links().stream()
+                        .map(ChainStatus.Link::validator)
+                        .distinct()
+                        .toList()
+                : defined;
+    }
+
+    private static String cell(List<String> values) {
+        return values.isEmpty() ? null : String.join(",", values);
+    }
+}

@@ -1,0 +1,200 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.ChainDefinition;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import picocli.CommandLine.Option;
+
+/** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
+final class ChainOptions {
+    @Option(
+            names = "--relay",
+            paramLabel = "NAME[:PORT]",
+            description = "The relay on the node's host, and the loopback port on which the node listens for it."
+                    + " Default port: one that no other chain uses. Repeat for several nodes.")
+    private List<String> relays;
+
+    @Option(
+            names = "--validator",
+            paramLabel = "ADDRESS",
+            description = "The priv_validator_laddr of a node that the members dial: tcp://[id@]host:port or"
+                    + " noise://id@host:port. Repeat for several nodes.")
+    private List<String> validators;
+
+    @Option(
+            names = "--rpc",
+            paramLabel = "URL",
+            description = "Read the chain's blocks from this node: http://HOST:PORT or https://HOST:PORT. Repeat for"
+                    + " several nodes.")
+    private List<String> rpc;
+
+    @Option(names = "--max-height", paramLabel = "H", description = "Sign no height above H.")
+    private Long maxHeight;
+
+    @Option(names = "--no-relay", description = "Use no relay.")
+    private boolean noRelay;
+
+    @Option(names = "--no-validator", description = "Let the members dial no node.")
+    private boolean noValidator;
+
+    @Option(names = "--no-rpc", description = "Use no RPC address.")
+    private boolean noRpc;
+
+    @Option(names = "--no-max-height", description = "Sign at every height.")
+    private boolean noMaxHeight;
+
+    @Option(
+            names = "--shared-key",
+            negatable = true,
+            description = "Let several nodes ask with the one key. Naming several nodes implies this.")
+    private Boolean sharedKey;
+
+    @Option(names = "--raw-bytes", negatable = true, description = "Also sign the raw bytes of Celestia.")
+    private Boolean rawBytes;
+
+    @Option(
+            names = "--guess-votes",
+            negatable = true,
+            description = "Reserve a vote before the node asks. Read docs/getting-started.md first.")
+    private Boolean guessVotes;
+
+    @Option(
+            names = "--stop-on-foreign-signature",
+            negatable = true,
+            description = "Pause the key when a block has a signature that this cluster did not make.")
+    private Boolean stopOnForeignSignature;
+
+    /** Refuses options that contradict each other. */
+    void check(BaseCommand command) {
+        command.require(relays == null || !noRelay, "give either --relay or --no-relay");
+        command.require(validators == null || !noValidator, "give either --validator or --no-validator");
+        command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
+        command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
+    }
+
+    boolean isAnyGiven() {
+        return noRelay
+                || noValidator
+                || noRpc
+                || noMaxHeight
+                || Stream.of(
+                                relays,
+                                validators,
+                                rpc,
+                                maxHeight,
+                                sharedKey,
+                                rawBytes,
+                                guessVotes,
+                                stopOnForeignSignature)
+                        .anyMatch(Objects::nonNull);
+    }
+
+    boolean namesNodes() {
+        return relays != null || validators != null;
+    }
+
+    /** The name of the first relay that is given. */
+    Optional<String> firstRelay() {
+        return orEmpty(relays).stream().map(relay -> relay.replaceFirst(":.*", "")).findFirst();
+    }
+
+    /** Whether an option names the address of a node, which only one chain can have. */
+    boolean namesAddress() {
+        return validators != null || rpc != null || (relays != null && relays.stream().anyMatch(relay -> relay.contains(":")));
+    }
+
+    /**
+     * The chain with the given options. A list that is given replaces the chain's list.
+     *
+     * @param freePorts for relays that are given without a port, and that the chain does not use yet
+     * @throws IllegalArgumentException with a sentence for operators
+     */
+    ChainDefinition applyTo(ChainDefinition chain, Iterator<Integer> freePorts) {
+        ChainDraft draft = new ChainDraft(chain);
+        if (relays != null || noRelay) {
+            draft.relays = orEmpty(relays).stream()
+                    .map(relay -> relayNode(relay, chain, freePorts))
+                    .toList();
+        }
+        if (validators != null || noValidator) {
+            draft.validators = orEmpty(validators);
+        }
+        if (rpc != null || noRpc) {
+            draft.rpc = orEmpty(rpc);
+        }
+        if (maxHeight != null || noMaxHeight) {
+            draft.maxHeight = maxHeight;
+        }
+        boolean namesSeveral = orEmpty(relays).size() + orEmpty(validators).size() > 1;
+        draft.sharedKey = Objects.requireNonNullElse(sharedKey, draft.sharedKey || namesSeveral);
+        draft.rawBytes = Objects.requireNonNullElse(rawBytes, draft.rawBytes);
+        draft.guessVotes = Objects.requireNonNullElse(guessVotes, draft.guessVotes);
+        draft.stopOnForeignSignature = Objects.requireNonNullElse(stopOnForeignSignature, draft.stopOnForeignSignature);
+        if (sharedKey == null && !draft.sharedKey && draft.relays.size() + draft.validators.size() > 1) {
+            throw new IllegalArgumentException("the chain would have a second node. To replace its node, add "
+                    + (relays == null ? "--no-relay" : "--no-validator") + "; to use both, add --shared-key");
+        }
+        return draft.definition();
+    }
+
+    /** The options of {@code chain set} that turn one definition into the other, each with a space before it. */
+    static String between(ChainDefinition from, ChainDefinition to) {
+        String options = listOption("relay", ChainText.relays(from), ChainText.relays(to))
+                + listOption("validator", from.validators(), to.validators())
+                + listOption("rpc", from.rpc(), to.rpc())
+                + listOption(
+                        "max-height",
+                        Stream.ofNullable(from.maxHeight()).toList(),
+                        Stream.ofNullable(to.maxHeight()).toList());
+        return options
+                + flag("shared-key", from.sharedKey(), to.sharedKey())
+                + flag("raw-bytes", from.rawBytes(), to.rawBytes())
+                + flag("guess-votes", from.guessVotes(), to.guessVotes())
+                + flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature());
+    }
+
+    /** @throws IllegalArgumentException unless the text is {@code NAME:PORT} */
+    static RelayNode relayNode(String text) {
+        if (!text.matches("[^:]*:[0-9]{1,5}")) {
+            throw new IllegalArgumentException("a relay with its port is NAME:PORT, such as node-1:26658");
+        }
+        int colon = text.indexOf(':');
+        return new RelayNode(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+    }
+
+    private static RelayNode relayNode(String text, ChainDefinition chain, Iterator<Integer> freePorts) {
+        if (text.contains(":")) {
+            return relayNode(text);
+        }
+        return chain.relays().stream()
+                .filter(node -> node.relay().equals(text))
+                .findFirst()
+                .orElseGet(() -> new RelayNode(text, freePorts.next()));
+    }
+
+    private static List<String> orEmpty(List<String> values) {
+        return values == null ? List.of() : values;
+    }
+
+    private static String listOption(String name, List<?> from, List<?> to) {
+        if (from.equals(to)) {
+            return "";
+        }
+        return to.isEmpty()
+                ? " --no-" + name
+                : to.stream()
+                        .map(value -> " --" + name + " " + Text.shellWord(value))
+                        .collect(Collectors.joining());
+    }
+
+    private static String flag(String name, boolean from, boolean to) {
+        return from == to ? "" : (to ? " --" : " --no-") + name;
+    }
+}

@@ -1,0 +1,88 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.Table;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.api.ChainDefinition;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms chain show}. */
+@Command(
+        name = "show",
+        description = "Show a chain: its state, the members that have its key, and its definition.",
+        exitCodeList = {
+            ExitHelp.OK + "the chain is shown, whatever its state",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
+            ExitHelp.NOT_RUNNING
+        })
+public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Result> {
+    @Parameters(paramLabel = "ID", description = "The chain id.")
+    private String id;
+
+    /** What {@code --json} prints. */
+    public record Result(ChainView chain, List<ChainText.NodeLine> nodes, List<String> warnings) {}
+
+    ChainShowCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected Result ask(MemberConnection connection) {
+        KnownChains known = new KnownChains(new ChainClient(connection, true));
+        List<ChainView> all = ChainView.all(known);
+        ChainView chain = all.stream()
+                .filter(one -> one.chainId().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.CONFIGURATION_UNKNOWN_CHAIN,
+                        "the cluster has no chain " + id
+                                + Text.meant(
+                                        id, all.stream().map(ChainView::chainId).toList()),
+                        "To see the chains, run: " + commandLine("chain list")));
+        ChainDefinition definition = chain.definition();
+        return definition == null || definition.removed()
+                ? new Result(chain, List.of(), List.of())
+                : new Result(chain, known.nodeLines(definition), known.warnings(definition));
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        ChainView chain = result.chain();
+        out.println(chain.chainId() + ": " + chain.label());
+        Table table = new Table("  %-7s  %s");
+        if (chain.status() != null) {
+            addRow(table, "position", chain.status().position());
+            addRow(table, "cause", chain.status().cause());
+            addRow(table, "to do", chain.status().next());
+        }
+        addRow(table, "key on", String.join(", ", chain.withKey()));
+        addRow(table, "unusable on", String.join(", ", chain.unusable()));
+        addRow(table, "no key on", String.join(", ", chain.withoutKey()));
+        addRow(table, "unreachable", String.join(", ", chain.unreachable()));
+        table.print(out);
+        result.nodes().forEach(node -> node.print(out));
+        result.warnings().forEach(warning -> out.println("  " + warning));
+        out.println();
+        if (chain.definition() == null) {
+            out.println("The cluster does not define this chain. Its settings are in each member's raftkms.toml.");
+        } else {
+            out.println("[[chain]]");
+            ChainText.toml(chain.definition()).forEach(out::println);
+        }
+    }
+
+    private static void addRow(Table table, String name, String value) {
+        if (value != null && !value.isEmpty()) {
+            table.row(name, value);
+        }
+    }
+}

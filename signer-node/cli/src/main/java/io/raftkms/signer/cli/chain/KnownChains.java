@@ -1,0 +1,198 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.admin.ChainChanges;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.DefinitionsReport;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.RelayDefinition;
+import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.LinkFacts;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+
+/**
+ * All chains as a command found them at its start: those that the cluster defines, and those that are only in the files of
+ * members and relays. A command that changes several chains records each with {@link #plan}, so that they cannot conflict.
+ */
+final class KnownChains {
+    /**
+     * Away from the ports near 26658. The node of a chain that has not moved yet can listen there, and a relay that dials
+     * it would compete with that chain's signer.
+     */
+    private static final int FIRST_RELAY_PORT = 27_101;
+
+    private final Configuration file;
+    private final DefinitionsReport definitions;
+    private final ClusterReport status;
+    private final Map<String, ChainDefinition> planned = new TreeMap<>();
+    /** The chain of each node that a file names, as far as the status and this member's file show them. */
+    private final Map<String, String> nodesInFiles = new HashMap<>();
+
+    private final Set<Integer> portsInFiles = new HashSet<>();
+
+    KnownChains(ChainClient cluster) {
+        this.file = cluster.connection().configuration();
+        this.definitions = cluster.definitions();
+        this.status = cluster.connection().status();
+        definitions.chains().forEach(chain -> planned.put(chain.id(), chain));
+        file.validators().forEach(node -> addDirect(node.chainId(), node.address().toString()));
+        status.answering().stream()
+                .flatMap(member -> member.facts().links().stream())
+                .forEach(link -> addDirect(link.chainId(), link.validator()));
+        for (RelayReport relay : status.relays()) {
+            relay.links().forEach(link -> addRelayed(relay.name(), link));
+        }
+    }
+
+    ClusterReport status() {
+        return status;
+    }
+
+    /** Whether all members run on one host, so that a loopback address means the same for each. */
+    boolean isOnOneHost() {
+        return status.members().stream()
+                        .map(member -> member.address().replaceFirst(":[0-9]+$", ""))
+                        .distinct()
+                        .count()
+                == 1;
+    }
+
+    /** Includes removed chains, and what was planned. */
+    Optional<ChainDefinition> definition(String id) {
+        return Optional.ofNullable(planned.get(id));
+    }
+
+    /** Ordered by id; includes removed chains. */
+    Collection<ChainDefinition> definitions() {
+        return planned.values();
+    }
+
+    /** The members that answer and have a key of this chain. */
+    Map<String, List<MemberFacts.Key>> keys(String id) {
+        Map<String, List<MemberFacts.Key>> keys = new TreeMap<>();
+        for (ClusterReport.Member member : status.answering()) {
+            member.facts().keys().stream()
+                    .filter(key -> key.chainId().equals(id))
+                    .forEach(key -> keys.computeIfAbsent(member.name(), name -> new ArrayList<>())
+                            .add(key));
+        }
+        return keys;
+    }
+
+    /** Whether the cluster does not define the chain, and a member's file has a key for it. */
+    boolean isOnlyInFiles(String id) {
+        return !planned.containsKey(id)
+                && (!file.keysOf(id).isEmpty() || !keys(id).isEmpty());
+    }
+
+    /** @throws CommandException if a definition would replace the settings in the members' files */
+    void requireNotInFiles(String id, UnaryOperator<String> commandLine) {
+        if (isOnlyInFiles(id)) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    id + " is in the raftkms.toml of a member",
+                    "Move it into the cluster first, on that member: " + commandLine.apply("chain adopt " + id));
+        }
+    }
+
+    /** @throws CommandException if the change replaces a key, or takes the node of another chain */
+    void requireAllowed(ChainDefinition wanted) {
+        ChainChanges.requireAllowed(planned.values(), wanted);
+        List<String> kept = definition(wanted.id()).map(ChainChanges::nodes).orElse(List.of());
+        for (String node : ChainChanges.nodes(wanted)) {
+            String owner = nodesInFiles.getOrDefault(node, wanted.id());
+            if (!owner.equals(wanted.id()) && !kept.contains(node)) {
+                throw ChainChanges.nodeInUse(node, owner);
+            }
+        }
+    }
+
+    /** As {@link #requireAllowed}; later checks then see the chain like this. */
+    void plan(ChainDefinition wanted) {
+        requireAllowed(wanted);
+        planned.put(wanted.id(), wanted);
+    }
+
+    /**
+     * Ports that no relay uses, since two relays can share a host. The port of a removed chain is not reused: its node may
+     * still run.
+     */
+    Iterator<Integer> freePorts() {
+        Set<Integer> used = new HashSet<>(portsInFiles);
+        planned.values().forEach(chain -> chain.relays().forEach(node -> used.add(node.port())));
+        return IntStream.iterate(FIRST_RELAY_PORT, port -> port + 1)
+                .filter(port -> !used.contains(port))
+                .iterator();
+    }
+
+    /** The chain's key in the ledger; empty if it is not enrolled. */
+    Optional<KeyReport> enrolled(ChainDefinition chain) {
+        return status.keys().stream()
+                .filter(key ->
+                        key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()))
+                .findFirst();
+    }
+
+    List<ChainText.NodeLine> nodeLines(ChainDefinition chain) {
+        return ChainText.nodeLines(chain, DefinedChains.addTo(file, Map.of(chain.id(), chain)));
+    }
+
+    /** What is allowed in this definition, but will keep the chain from working as the operator expects. */
+    List<String> warnings(ChainDefinition chain) {
+        List<String> warnings = new ArrayList<>();
+        for (RelayNode node : chain.relays()) {
+            if (definitions.relay(node.relay()).map(RelayDefinition::removed).orElse(true)) {
+                warnings.add("The cluster has not admitted a relay " + node.relay() + ". docs/relay.md has the steps.");
+            }
+        }
+        if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
+            warnings.add("A node on noise:// admits one identity. Every member needs the same identity key, by default "
+                    + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
+        }
+        if (chain.stopOnForeignSignature()
+                && chain.rpc().isEmpty()
+                && chain.relays().isEmpty()
+                && file.chain(chain.id()).flatMap(ChainSettings::commits).isEmpty()) {
+            warnings.add("stop_on_foreign_signature has no effect without rpc.");
+        }
+        return warnings;
+    }
+
+    private void addDirect(String chainId, String address) {
+        if (!planned.containsKey(chainId)) {
+            ChainChanges.node(address).ifPresent(node -> nodesInFiles.put(node, chainId));
+        }
+    }
+
+    /** A relay dials the nodes in its own relay.toml, even if the cluster defines their chain. */
+    private void addRelayed(String relay, LinkFacts link) {
+        if (ValidatorAddress.parse(link.validator(), file.home()).orElse(null) instanceof ValidatorAddress.Tcp node
+                && SocketAddressText.isLoopback(node.host())) {
+            portsInFiles.add(node.port());
+            if (definition(link.chainId()).map(chain -> chain.relays().isEmpty()).orElse(true)) {
+                nodesInFiles.put(ChainChanges.node(relay, node.port()), link.chainId());
+            }
+        }
+    }
+}

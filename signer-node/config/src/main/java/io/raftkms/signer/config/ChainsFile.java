@@ -1,0 +1,122 @@
+package io.raftkms.signer.config;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.ConfigurationReading.Spot;
+import io.raftkms.signer.config.Section.Entry;
+import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Reading;
+import io.raftkms.signer.config.Section.Table;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.tomlj.TomlTable;
+
+/** Reads the TOML that {@code chain export} writes. It checks keys and types; the definition of a chain checks the values. */
+public final class ChainsFile {
+    private static final int MOST_ADDRESSES = 8;
+    private static final int LONGEST_ADDRESS = 1000;
+
+    private static final Key<String> PUBLIC_KEY = Key.required(
+            "public_key",
+            ValueTypes.matching("hexadecimal digits", "(?:[0-9A-Fa-f]{2}){1,4000}+"),
+            "The consensus key.");
+    private static final Key<Integer> THRESHOLD =
+            Key.unset("threshold", ValueTypes.integer(2, 255), "a whole key", "How many shares sign together.");
+    private static final Key<List<String>> VALIDATORS = addresses("validators", "The nodes that members dial.");
+    private static final Key<List<String>> RELAYS = addresses("relays", "The nodes that relays dial: NAME:PORT.");
+    private static final Key<List<String>> RPC = addresses("rpc", "RPC addresses.");
+
+    private static final Table CHAIN_TABLE = new Table(
+            "[[chain]]",
+            "One for each chain.",
+            List.of(
+                    ChainSettings.ID,
+                    PUBLIC_KEY,
+                    THRESHOLD,
+                    VALIDATORS,
+                    RELAYS,
+                    RPC,
+                    ValidatorSettings.MAX_HEIGHT,
+                    ChainSettings.SHARED_KEY,
+                    ChainSettings.RAW_BYTES,
+                    ChainSettings.GUESS_VOTES,
+                    ChainSettings.STOP_ON_FOREIGN_SIGNATURE));
+    private static final Key<List<Entry<Chain>>> CHAIN =
+            Key.unset("chain", ValueTypes.tables(CHAIN_TABLE, ChainsFile::chain), "none", "Chains.");
+    private static final Table FILE = new Table("the file", "", List.of(CHAIN));
+
+    private ChainsFile() {}
+
+    /**
+     * One {@code [[chain]]}.
+     *
+     * @param spot where its id is
+     */
+    public record Chain(
+            Spot spot,
+            String id,
+            String publicKey,
+            Optional<Integer> threshold,
+            List<String> validators,
+            List<String> relays,
+            List<String> rpc,
+            Optional<Long> maxHeight,
+            boolean sharedKey,
+            boolean rawBytes,
+            boolean guessVotes,
+            boolean stopOnForeignSignature) {}
+
+    /** @throws CommandException with every problem of the file, and its line and column */
+    public static List<Chain> read(Path file) {
+        ConfigurationReading reading = ConfigurationFile.read(file, ChainsFile::tables);
+        if (reading instanceof ConfigurationReading.OfChains valid) {
+            return valid.chains();
+        }
+        throw new CommandException(Problem.failures(file, ((ConfigurationReading.Invalid) reading).problems()));
+    }
+
+    private static ConfigurationReading tables(TomlTable toml, Reading reading) {
+        Section file = new Section(FILE, toml, Spot.START, reading);
+        List<Entry<Chain>> chains = file.read(CHAIN).orElse(List.of());
+        Map<String, Spot> seen = new HashMap<>();
+        for (Entry<Chain> chain : chains) {
+            Spot first = seen.putIfAbsent(chain.value().id(), chain.value().spot());
+            if (first != null) {
+                chain.section()
+                        .problem(
+                                ChainSettings.ID,
+                                MessageCode.CONFIGURATION_CONFLICT,
+                                "the same chain is already defined at " + first);
+            }
+        }
+        return file.<ConfigurationReading>ifSound(() -> new ConfigurationReading.OfChains(
+                        chains.stream().map(Entry::value).toList()))
+                .orElseGet(() -> new ConfigurationReading.Invalid(reading.problems()));
+    }
+
+    private static Optional<Chain> chain(Section section) {
+        return section.ifSound(() -> new Chain(
+                section.spot(ChainSettings.ID),
+                section.value(ChainSettings.ID),
+                section.value(PUBLIC_KEY),
+                section.read(THRESHOLD),
+                section.read(VALIDATORS).orElse(List.of()),
+                section.read(RELAYS).orElse(List.of()),
+                section.read(RPC).orElse(List.of()),
+                section.read(ValidatorSettings.MAX_HEIGHT),
+                section.value(ChainSettings.SHARED_KEY),
+                section.value(ChainSettings.RAW_BYTES),
+                section.value(ChainSettings.GUESS_VOTES),
+                section.value(ChainSettings.STOP_ON_FOREIGN_SIGNATURE)));
+    }
+
+    /** No message repeats an address, since it may contain a password by mistake. */
+    private static Key<List<String>> addresses(String name, String meaning) {
+        return Key.unset(
+                name, ValueTypes.listOf(ValueTypes.secret(LONGEST_ADDRESS), 0, MOST_ADDRESSES), "none", meaning);
+    }
+}

@@ -1,0 +1,101 @@
+package io.raftkms.signer.service.api;
+
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.signing.link.ValidatorAddress;
+import java.net.URI;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The settings of a chain in a configuration file, as far as a {@link ChainDefinition} can hold them. It names no path and
+ * no credential, so members can compare it.
+ *
+ * @param keys how many keys the file has for the chain
+ * @param validators the nodes on TCP, sorted
+ * @param rpc the addresses without a path or a user name
+ * @param maxHeights the different values of {@code max_height} of all its nodes, sorted; 0 stands for no limit
+ */
+public record FileChain(
+        String id,
+        int keys,
+        List<String> validators,
+        List<String> rpc,
+        List<Long> maxHeights,
+        boolean sharedKey,
+        boolean rawBytes,
+        boolean guessVotes,
+        boolean stopOnForeignSignature) {
+
+    public static FileChain of(Configuration file, ChainSettings chain) {
+        List<ValidatorSettings> nodes = file.validators().stream()
+                .filter(node -> node.chainId().equals(chain.id()))
+                .toList();
+        return new FileChain(
+                chain.id(),
+                file.keysOf(chain.id()).size(),
+                nodes.stream()
+                        .map(ValidatorSettings::address)
+                        .filter(ValidatorAddress.Tcp.class::isInstance)
+                        .map(ValidatorAddress::toString)
+                        .sorted()
+                        .toList(),
+                chain.commits().stream()
+                        .flatMap(commits -> commits.addresses().stream())
+                        .filter(FileChain::canBeDefined)
+                        .map(address -> address.toString().replaceFirst("/$", ""))
+                        .distinct()
+                        .toList(),
+                nodes.stream()
+                        .map(node -> node.maxHeight().orElse(0))
+                        .distinct()
+                        .sorted()
+                        .toList(),
+                chain.sharedKey(),
+                chain.rawBytes(),
+                chain.guessVotes(),
+                chain.commits()
+                        .map(ChainSettings.CommitSettings::stopOnForeignSignature)
+                        .orElse(false));
+    }
+
+    /** Whether a definition can name this RPC address, because it has no place for a credential. */
+    public static boolean canBeDefined(URI rpc) {
+        return rpc.getRawUserInfo() == null
+                && rpc.getRawQuery() == null
+                && List.of("", "/").contains(rpc.getRawPath());
+    }
+
+    /** Why no definition can stand for this chain; empty if one can. */
+    public Optional<String> obstacle() {
+        if (keys != 1) {
+            return Optional.of("the file has " + keys + " keys for it, and a chain in the cluster has exactly one");
+        }
+        return maxHeights.size() > 1
+                ? Optional.of("its nodes have different values of max_height, and a chain in the cluster has only one")
+                : Optional.empty();
+    }
+
+    /**
+     * Only for a chain without an {@link #obstacle}.
+     *
+     * @param threshold null for a whole key
+     * @throws IllegalArgumentException if a definition does not allow these values
+     */
+    public ChainDefinition definition(String publicKey, Integer threshold) {
+        return new ChainDefinition(
+                id,
+                publicKey,
+                threshold,
+                validators,
+                List.of(),
+                rpc,
+                maxHeights.stream().filter(height -> height > 0).findFirst().orElse(null),
+                sharedKey,
+                rawBytes,
+                guessVotes,
+                stopOnForeignSignature,
+                false);
+    }
+}
