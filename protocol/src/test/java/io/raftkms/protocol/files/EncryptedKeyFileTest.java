@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import io.raftkms.protocol.KeyType;
+import org.junit.jupiter.params.provider.EnumSource;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.files.EncryptedKeyFile.ScryptAes;
 import java.io.IOException;
@@ -68,6 +71,26 @@ class EncryptedKeyFileTest {
 
         assertThat(openssl.waitFor()).as(said).isZero();
         assertThat(ByteString.copyFrom(Files.readAllBytes(out)).endsWith(SEED)).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(KeyType.class)
+    void everyTypeOfKeyOpensOnlyWithItsPassphraseAndItsPublicKey(KeyType type) throws Exception {
+        SecretSeed key = SecretSeed.random(type, random);
+        ShareLock lock = ShareLock.random(passphrase(PASSPHRASE), random);
+
+        EncryptedKeyFile file = EncryptedKeyFile.parse(EncryptedKeyFile.of(key, lock, random).encode());
+        EncryptedKeyFile underAnotherKey = new EncryptedKeyFile(
+                file.encryption(), file.ciphertext(), Optional.of(SecretSeed.random(type, random).publicKey()));
+
+        assertThat(file.open(passphrase(PASSPHRASE)).sameAs(key)).isTrue();
+        assertThat(file.open(lock).sameAs(key)).isTrue();
+        assertThatExceptionOfType(FileFormatException.class)
+                .isThrownBy(() -> file.open(passphrase("another")))
+                .satisfies(e -> assertThat(e.problem()).isEqualTo(FileProblem.WRONG_PASSPHRASE));
+        assertThatExceptionOfType(FileFormatException.class)
+                .isThrownBy(() -> underAnotherKey.open(lock))
+                .withMessageContaining("does not belong to the public key");
     }
 
     @Test

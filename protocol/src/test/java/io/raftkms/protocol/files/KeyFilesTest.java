@@ -189,7 +189,7 @@ class KeyFilesTest {
         assertThat(secret.duplicate().publicKey()).isEqualTo(secret.publicKey());
         assertThat(secret.sameAs(SecretSeed.random(new SecureRandom()))).isFalse();
         assertThatIllegalStateException().isThrownBy(() -> IdentityKeyText.encode(secret));
-        assertThatIllegalStateException().isThrownBy(() -> EncryptedKeyFile.of(secret, passphrase, new SecureRandom()));
+        assertThat(EncryptedKeyFile.of(secret, passphrase, new SecureRandom()).open(passphrase).sameAs(secret)).isTrue();
         assertThatIllegalStateException().isThrownBy(secret::ed25519PublicKey);
     }
 

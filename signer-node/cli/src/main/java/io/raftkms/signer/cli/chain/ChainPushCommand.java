@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
                     + " its share."
         },
         exitCodeList = {
-            ExitHelp.OK + "every member has the whole keys that are in files here",
+            ExitHelp.OK + "every reachable member has the whole keys; the others are named",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
-            ExitHelp.KEY + "not confirmed, or a member is unreachable or refuses: repeat the command",
+            ExitHelp.KEY + "not confirmed, or a key could not be stored: repeat the command",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED + "the cluster does not define a chain"
         })

@@ -57,7 +57,7 @@ public final class KeyPush {
         public void print(PrintWriter out) {
             for (Receiver member : members) {
                 if (member.unreachable() != null) {
-                    out.println(member.name() + " is unreachable and got no key. Repeat this command when it runs.");
+                    out.println(member.name() + " is unreachable (" + member.unreachable() + ") and got no key. When it runs again, repeat this command.");
                 } else if (!member.keys().isEmpty()) {
                     out.println(member.name() + (dryRun ? " would store " : " has stored ")
                             + Text.counted(member.keys().size(), "key file") + (member.encrypted() ? ", encrypted." : ", not encrypted."));
@@ -109,7 +109,8 @@ public final class KeyPush {
     }
 
     /**
-     * Gives the members the keys that they lack, from this member's own files.
+     * Gives the members the keys that they lack, from this member's own files. A member that is unreachable is no
+     * failure: it is often the one that is being replaced.
      *
      * @param chains null for all
      * @param partly gets the result before a failure, if only some keys could be sent
@@ -121,11 +122,7 @@ public final class KeyPush {
             plan.items().removeIf(item -> item.to().refusal() != null);
             int known = plan.problems().size();
             Result result = confirmAndSend(plan, dryRun, false);
-            boolean allSent = plan.problems().size() == known;
-            plan.report().holders().stream()
-                    .filter(one -> one.unreachable() != null)
-                    .forEach(one -> plan.problems().add(one.name() + " is unreachable: " + one.unreachable()));
-            if (allSent && !plan.problems().isEmpty()) {
+            if (known > 0 && plan.problems().size() == known) {
                 partly.accept(result);
             }
             requireNone(plan.problems(), null);
@@ -154,6 +151,8 @@ public final class KeyPush {
         err.flush();
         if (!dryRun && !plan.items().isEmpty()) {
             if (!yes) {
+                err.println("Compare each fingerprint with the one that `raftkms cluster cert show --json` prints as its own on that member.");
+                err.flush();
                 confirm(piped);
             }
             send(plan);
@@ -188,6 +187,10 @@ public final class KeyPush {
                     holder.unreachable() == null ? holder.fingerprint() : "unreachable");
         }
         table.print(err);
+        if (plan.report().asked().encrypts() && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
+            err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first set"
+                    + " passphrase_file under [pushed_keys] there.");
+        }
     }
 
     /** Java has no console if standard input is a pipe, although the operator may have a terminal. */

@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.cluster;
 
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.consensus.storage.DataDirectory;
+import java.util.Optional;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -123,6 +126,23 @@ final class MembershipCommands {
             return connection.onLeader(route, request, GroupCommands.LIMIT, file -> secondStep(member(), file));
         }
 
+        /** The command that gives a new member the keys of defined chains; empty if it needs none. */
+        final Optional<String> pushStep(MemberConnection connection, JoiningMember joiner) {
+            Configuration own = connection.configuration();
+            boolean needed = !listener
+                    && !joiner.id().isWitness()
+                    && AcceptedDefinitions.read(new DataDirectory(own.dataDirectory())).chains().values().stream()
+                            .anyMatch(chain -> !chain.removed());
+            String file = own.isKeyless() ? "HOME/raftkms.toml" : Text.shellWord(own.file());
+            return Optional.of("raftkms chain push -c " + file).filter(any -> needed);
+        }
+
+        final void sayPushStep(MemberConnection connection, JoiningMember joiner) {
+            pushStep(connection, joiner)
+                    .ifPresent(push -> say("Now give " + joiner.id().name()
+                            + " the keys of the cluster's chains. On a member that has them, run: " + push));
+        }
+
         /** The command of the second step, for the configuration file of another member. */
         final String secondStep(String member, String file) {
             return "raftkms cluster " + commandWords() + " " + Text.shellWord(member) + (listener ? " --listener" : "")
@@ -195,7 +215,7 @@ final class MembershipCommands {
                     missing.repair()
                             ? "raftkms cluster shares repair " + argument.name() + " -c HOME/raftkms.toml"
                             : null);
-            result.print(made, out -> print(made, missing, argument, out));
+            result.print(made, out -> print(made, missing, argument, like, out));
         }
 
         private Missing write(Configuration like, MemberPlan plan, Path ca, Path home) {
@@ -216,7 +236,7 @@ final class MembershipCommands {
             }
         }
 
-        private void print(Made made, Missing missing, MemberArgument argument, PrintWriter out) {
+        private void print(Made made, Missing missing, MemberArgument argument, Configuration like, PrintWriter out) {
             String home = Text.shellWord(Path.of(made.home()));
             int step = 1;
             out.println(
@@ -241,6 +261,10 @@ final class MembershipCommands {
                         + "; open its ports " + argument.raftPort() + " and " + argument.peerPort()
                         + " to the other members only"
                         + (signs ? ", and " + argument.peerPort() + " to every relay." : "."));
+            }
+            if (!listener && !argument.witness() && like.pushedKeys().passphraseFile().isPresent()) {
+                out.println("  " + step++ + ". Write a passphrase for its pushed keys into the file that passphrase_file"
+                        + " under [pushed_keys] names, with mode 600.");
             }
             out.println(
                     "  " + step++ + ". Start it there: raftkms start -c HOME/raftkms.toml. It then waits to be added.");
@@ -316,6 +340,7 @@ final class MembershipCommands {
             result.print(
                     report,
                     out -> MembershipCommands.print(name + " was added", name + " is already a member", report, out));
+            sayPushStep(connection, joiner);
         }
     }
 
@@ -368,10 +393,7 @@ final class MembershipCommands {
             requireOneOfBoth(before, joiner);
             String name = joiner.id().name();
             GroupReport added = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));
-            GroupReport removed = change(
-                    connection,
-                    AdminRoute.REMOVE_MEMBER,
-                    new RemoveMemberRequest(old, listener || joiner.id().isWitness() ? null : name));
+            GroupReport removed = removeOld(connection, joiner);
             GroupReport report = removed.after(added);
             result.print(
                     report,
@@ -380,6 +402,28 @@ final class MembershipCommands {
                             name + " is a member, and none is named " + old + ": nothing to replace",
                             report,
                             out));
+            if (!added.already()) {
+                sayPushStep(connection, joiner);
+            }
+        }
+
+        private GroupReport removeOld(MemberConnection connection, JoiningMember joiner) {
+            String successor = listener || joiner.id().isWitness() ? null : joiner.id().name();
+            try {
+                return change(connection, AdminRoute.REMOVE_MEMBER, new RemoveMemberRequest(old, successor));
+            } catch (CommandException refused) {
+                CommandException.Failure first = refused.failures().get(0);
+                Optional<String> push = pushStep(connection, joiner);
+                if (first.code() != MessageCode.SUCCESSOR_LACKS_KEYS || push.isEmpty()) {
+                    throw refused;
+                }
+                throw new CommandException(
+                        first.code(),
+                        first.detail(),
+                        "Give " + successor + " the keys, and then repeat this command. Import the keys of chains in"
+                                + " raftkms.toml there. For the cluster's chains, run on a member that has their keys: "
+                                + push.get());
+            }
         }
 
         /** Without this, a mistyped name would add the new member and remove nobody. */

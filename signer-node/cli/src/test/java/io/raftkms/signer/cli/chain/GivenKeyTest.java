@@ -1,0 +1,63 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.SoftsignKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import java.io.ByteArrayInputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.List;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GivenKeyTest {
+    private final SecureRandom random = new SecureRandom();
+    private final SecretSeed seed = SecretSeed.random(random);
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16"})
+    void readsAKeyFromStandardInputAsWindowsSavesIt(String encoding) {
+        String json = new String(new PrivValidatorKeyFile(seed).encode(), StandardCharsets.UTF_8);
+
+        GivenKey key = piped(json.replace("\n", "\r\n").getBytes(Charset.forName(encoding)), null);
+        key.close();
+
+        assertThat(key.publicKey()).isEqualTo(seed.publicKey());
+        assertThat(key.piped()).isTrue();
+        assertThat(key.seed().orElseThrow().isDestroyed()).isTrue();
+    }
+
+    @Test
+    void namesWhatIsWrongWithTheInput() {
+        byte[] secp = SoftsignKey.encode(SecretSeed.random(KeyType.SECP256K1, random));
+
+        assertThatThrownBy(() -> piped(new byte[0], null)).hasMessageContainingAll("standard input", "empty");
+        assertThatThrownBy(() -> piped(new byte[100_000], null)).hasMessageContaining("has more than");
+        assertThatThrownBy(() -> piped(secp, 2)).hasMessageContaining("only Ed25519 keys have shares");
+    }
+
+    @Test
+    void aSplitIsTheSameOnlyForTheSameMembersAndThreshold() {
+        List<KeyShare> shares = RepeatableSplit.of(seed, 2, List.of("a#1", "b#2", "c#3"));
+
+        assertThat(Shares.combine(shares.subList(1, 3)).orElseThrow().seed().orElseThrow()).isEqualTo(seed.copy());
+        assertThat(shares.stream().map(KeyShare::publicShare)).doesNotHaveDuplicates();
+        assertThat(first(2, "c#3")).isEqualTo(shares.get(0).value()).isNotEqualTo(first(2, "d#4")).isNotEqualTo(first(3, "c#3"));
+    }
+
+    private byte[] first(int threshold, String third) {
+        return RepeatableSplit.of(seed, threshold, List.of("a#1", "b#2", third)).get(0).value();
+    }
+
+    private static GivenKey piped(byte[] input, Integer threshold) {
+        return GivenKey.ofStandardInput(new ByteArrayInputStream(input), threshold);
+    }
+}

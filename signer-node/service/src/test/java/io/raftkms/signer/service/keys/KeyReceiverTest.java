@@ -1,0 +1,151 @@
+package io.raftkms.signer.service.keys;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.FakeMember;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.signing.keys.ConsensusKey;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class KeyReceiverTest {
+    private static final MemberId OTHER = new MemberId("z", "00000000000000ff");
+
+    @TempDir
+    private Path home;
+
+    private final SecureRandom random = new SecureRandom();
+    private final SecretSeed key = SecretSeed.random(random);
+    private final SecretFile secrets = SecretFile.ofThisProcess();
+    private final FakeMember member = new FakeMember();
+    private final Map<String, ChainDefinition> chains = new HashMap<>();
+    private final List<String> audit = new ArrayList<>();
+
+    @Test
+    void aMemberThatWasStartedWithoutKeysOrHasNoVoteStoresNothing() throws Exception {
+        Configuration configuration = configuration("");
+
+        List<String> keyless = give(configuration, true, OTHER, KeyGift.whole(key));
+        member.listens(FakeMember.SELF);
+        List<String> listener = give(configuration, false, OTHER, KeyGift.whole(key));
+
+        assertThat(keyless).isEqualTo(listener).singleElement().asString().contains("only a voter that is no witness");
+        assertThat(PushedKeys.directory(configuration)).doesNotExist();
+        assertThat(audit).containsExactly("refused", "refused");
+    }
+
+    @Test
+    void aKeyIsStoredOnlyInTheFormThatItsChainUses() throws Exception {
+        Configuration configuration = configuration("");
+        List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
+
+        assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
+                .singleElement().asString().contains("knows no chain");
+        chains.put("c", chain(key, null));
+        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split)))
+                .singleElement().asString().contains("uses it whole");
+        chains.put("c", chain(key, 2));
+        assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
+                .singleElement().asString().contains("with threshold 2");
+        assertThat(PushedKeys.directory(configuration)).doesNotExist();
+    }
+
+    @Test
+    void twoHundredEncryptedKeysAndSharesHaveTwoSaltsAndOpenWithOnePassphrase() throws Exception {
+        Path passphrase = Files.writeString(home.resolve("pass"), "open sesame\r\n");
+        Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
+        Configuration configuration = configuration("[pushed_keys]\npassphrase_file = \"pass\"\n");
+        List<ChainDefinition> defined = new ArrayList<>();
+        List<KeyGift> gifts = new ArrayList<>();
+        for (int i = 0; i < 200; i++) {
+            SecretSeed one = SecretSeed.random(random);
+            boolean split = i % 50 == 0;
+            defined.add(chain(one, split ? 2 : null));
+            gifts.add(split ? KeyGift.share(Shares.split(one.copy(), 2, 3, random).get(0), List.of()) : KeyGift.whole(one));
+        }
+
+        for (List<KeyGift> part : List.of(gifts.subList(0, 2), gifts.subList(2, 200))) {
+            assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyGift[]::new))).isEmpty();
+        }
+
+        assertThat(gifts).allSatisfy(gift -> assertThat(gift.secret()).containsOnly(0));
+        KeyStores stores = KeyStores.forCommands(secrets, configuration.dataDirectory());
+        Set<ByteString> salts = new HashSet<>();
+        for (ChainDefinition chain : defined) {
+            KeySettings settings = PushedKeys.settingsOf(configuration, secrets, chain).orElseThrow();
+            try (ConsensusKey opened = stores.open(settings)) {
+                assertThat(opened.publicKey()).isEqualTo(chain.key().publicKey());
+            }
+            byte[] content = Files.readAllBytes(Path.of(settings.name()));
+            salts.add((chain.threshold() == null ? EncryptedKeyFile.parse(content).lockSalt() : ShareFile.parse(content).salt()).orElseThrow());
+        }
+        assertThat(salts).hasSize(2);
+        Passphrases passphrases = Passphrases.stored(secrets);
+        assertThat(salts).allSatisfy(salt -> assertThat(passphrases.lock(passphrase, salt)).isSameAs(passphrases.lock(passphrase, salt)));
+    }
+
+    @Test
+    void aDamagedFileIsNamedAndKeptAndDoesNotStopOtherKeys() throws Exception {
+        Configuration configuration = configuration("");
+        give(configuration, false, OTHER, KeyGift.whole(key));
+        Path file = Path.of(PushedKeys.settingsOf(configuration, secrets, chain(key, null)).orElseThrow().name());
+        Files.writeString(file, "damaged");
+
+        List<String> refusals = give(configuration, false, OTHER, KeyGift.whole(key), KeyGift.whole(SecretSeed.random(random)));
+
+        assertThat(refusals).singleElement().asString().contains(file.toString());
+        assertThat(file).hasContent("damaged");
+        Files.delete(file);
+        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
+        assertThat(audit).containsExactly("stored", "refused", "stored", "stored");
+    }
+
+    private List<String> give(Configuration configuration, boolean keyless, MemberId from, KeyGift... gifts) {
+        KeyReceiver receiver = new KeyReceiver(
+                member,
+                keyless,
+                new PushedKeys(() -> configuration, secrets, random),
+                List::of,
+                () -> chains,
+                (action, other, publicKey, detail) -> audit.add(action),
+                Runnable::run);
+        return receiver.take(from, new GivenKeys(List.of(gifts))).join().refusals();
+    }
+
+    private Configuration configuration(String text) throws IOException {
+        Path file = Files.writeString(home.resolve("raftkms.toml"), text + "[log]\nlevel = \"info\"\n");
+        return ((ConfigurationReading.Valid) ConfigurationFile.read(file)).configuration();
+    }
+
+    private static ChainDefinition chain(SecretSeed key, Integer threshold) {
+        return new ChainDefinition(
+                "c", key.publicKey().hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false, false, false);
+    }
+}
