@@ -2,13 +2,12 @@ package io.raftkms.protocol.files;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
-import io.raftkms.protocol.KeyType;
-import org.junit.jupiter.params.provider.EnumSource;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.EncryptedKeyFile.ScryptAes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The files in {@code vectors/encrypted} were written by OpenSSL 3.0, all with one passphrase and throw-away keys. */
 class EncryptedKeyFileTest {
@@ -79,9 +79,12 @@ class EncryptedKeyFileTest {
         SecretSeed key = SecretSeed.random(type, random);
         ShareLock lock = ShareLock.random(passphrase(PASSPHRASE), random);
 
-        EncryptedKeyFile file = EncryptedKeyFile.parse(EncryptedKeyFile.of(key, lock, random).encode());
+        EncryptedKeyFile file =
+                EncryptedKeyFile.parse(EncryptedKeyFile.of(key, lock, random).encode());
         EncryptedKeyFile underAnotherKey = new EncryptedKeyFile(
-                file.encryption(), file.ciphertext(), Optional.of(SecretSeed.random(type, random).publicKey()));
+                file.encryption(),
+                file.ciphertext(),
+                Optional.of(SecretSeed.random(type, random).publicKey()));
 
         assertThat(file.open(passphrase(PASSPHRASE)).sameAs(key)).isTrue();
         assertThat(file.open(lock).sameAs(key)).isTrue();

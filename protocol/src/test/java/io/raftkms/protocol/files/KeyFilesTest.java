@@ -189,7 +189,10 @@ class KeyFilesTest {
         assertThat(secret.duplicate().publicKey()).isEqualTo(secret.publicKey());
         assertThat(secret.sameAs(SecretSeed.random(new SecureRandom()))).isFalse();
         assertThatIllegalStateException().isThrownBy(() -> IdentityKeyText.encode(secret));
-        assertThat(EncryptedKeyFile.of(secret, passphrase, new SecureRandom()).open(passphrase).sameAs(secret)).isTrue();
+        assertThat(EncryptedKeyFile.of(secret, passphrase, new SecureRandom())
+                        .open(passphrase)
+                        .sameAs(secret))
+                .isTrue();
         assertThatIllegalStateException().isThrownBy(secret::ed25519PublicKey);
     }
 

@@ -45,7 +45,8 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
 
     @Override
     protected void print(KeyPush.Result result, PrintWriter out) {
-        if (result.repairs().isEmpty() && result.members().stream().allMatch(one -> one.keys().isEmpty())) {
+        if (result.repairs().isEmpty()
+                && result.members().stream().allMatch(one -> one.keys().isEmpty())) {
             out.println("There is no key to send.");
         }
         result.print(out);

@@ -19,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+
 /**
  * A chain's key as the operator gives it: a whole key, which may be split; this member's own share; or only the public key.
  * Closing wipes the whole key. The factories fail with {@link CommandException}.
@@ -82,7 +83,8 @@ public final class GivenKey implements AutoCloseable {
 
     static GivenKey ofStandardInput(InputStream in, Integer threshold) {
         try {
-            Content content = SecretFile.read(in, STANDARD_INPUT, FileKind.CONSENSUS_KEY, bytes -> parse(bytes, threshold));
+            Content content =
+                    SecretFile.read(in, STANDARD_INPUT, FileKind.CONSENSUS_KEY, bytes -> parse(bytes, threshold));
             return open(STANDARD_INPUT, content, threshold, true);
         } catch (KeyFaultException e) {
             throw new CommandException(List.of(e.failure()));

@@ -19,21 +19,24 @@ public final class KeyOptions {
     @Option(
             names = "--key",
             paramLabel = "FILE",
-            description = "Send this key to the members: a priv_validator_key.json or a key file; - reads standard input."
-                    + " A share file or a shard of Horcrux is stored only on this member.")
+            description =
+                    "Send this key to the members: a priv_validator_key.json or a key file; - reads standard input."
+                            + " A share file or a shard of Horcrux is stored only on this member.")
     private Path file;
 
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "Send nothing, and name a key that the members have in a device or as shares; in hex or base64.")
+            description =
+                    "Send nothing, and name a key that the members have in a device or as shares; in hex or base64.")
     private String publicKey;
 
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Sign with shares, any T of them together. With a whole key, split it here and send each member"
-                    + " its own share; all members with keys must be running.")
+            description =
+                    "Sign with shares, any T of them together. With a whole key, split it here and send each member"
+                            + " its own share; all members with keys must be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")

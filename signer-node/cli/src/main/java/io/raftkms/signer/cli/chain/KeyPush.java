@@ -2,13 +2,18 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.chain.PushPlan.Item;
 import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyPushRequest;
+import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.service.calls.AdminRoute;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -23,11 +28,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
-import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
-import io.raftkms.signer.cli.chain.PushPlan.Item;
-import io.raftkms.signer.cli.console.Table;
-import io.raftkms.signer.cli.console.Text;
 
 /**
  * Pushes keys through the member of this host: lists the receivers with their fingerprints, asks the operator, and has the
@@ -57,10 +57,13 @@ public final class KeyPush {
         public void print(PrintWriter out) {
             for (Receiver member : members) {
                 if (member.unreachable() != null) {
-                    out.println(member.name() + " is unreachable (" + member.unreachable() + ") and got no key. When it runs again, repeat this command.");
+                    out.println(member.name() + " is unreachable (" + member.unreachable()
+                            + ") and got no key. When it runs again, repeat this command.");
                 } else if (!member.keys().isEmpty()) {
-                    out.println(member.name() + (dryRun ? " would store " : " has stored ")
-                            + Text.counted(member.keys().size(), "key file") + (member.encrypted() ? ", encrypted." : ", not encrypted."));
+                    out.println(member.name()
+                            + (dryRun ? " would store " : " has stored ")
+                            + Text.counted(member.keys().size(), "key file")
+                            + (member.encrypted() ? ", encrypted." : ", not encrypted."));
                 }
             }
             for (Repair repair : repairs) {
@@ -77,7 +80,12 @@ public final class KeyPush {
      * @param unreachable the cause; null if it answered
      */
     public record Receiver(
-            String name, String address, String fingerprint, boolean encrypted, List<String> keys, String unreachable) {}
+            String name,
+            String address,
+            String fingerprint,
+            boolean encrypted,
+            List<String> keys,
+            String unreachable) {}
 
     /** @param commands by the name of the member on which each runs; as many as the threshold are needed */
     public record Repair(String member, int threshold, Map<String, String> commands) {}
@@ -98,7 +106,8 @@ public final class KeyPush {
 
     /** Gives the members these keys. A member that is unreachable is no failure unless a key is split. */
     public Result give(List<GivenKey> keys, boolean dryRun) {
-        List<String> publicKeys = keys.stream().map(key -> key.publicKey().hex()).toList();
+        List<String> publicKeys =
+                keys.stream().map(key -> key.publicKey().hex()).toList();
         try (PushPlan plan = plan(new KeyHoldersRequest(publicKeys, List.of()))) {
             keys.forEach(plan::add);
             requireNone(refusals(plan), "Nothing was sent. Fix this, and repeat the command.");
@@ -151,7 +160,8 @@ public final class KeyPush {
         err.flush();
         if (!dryRun && !plan.items().isEmpty()) {
             if (!yes) {
-                err.println("Compare each fingerprint with the one that `raftkms cluster cert show --json` prints as its own on that member.");
+                err.println(
+                        "Compare each fingerprint with the one that `raftkms cluster cert show --json` prints as its own on that member.");
                 err.flush();
                 confirm(piped);
             }
@@ -175,10 +185,13 @@ public final class KeyPush {
                 .distinct()
                 .toList();
         err.println((keys.size() == 1 ? "Key: " : "Keys:\n  ") + String.join("\n  ", keys));
-        Table table = new Table("%-6s  %-7s  %-4s  %-9s  %s", "member", "address", "gets", "encrypted", "certificate (SHA-256)");
+        Table table = new Table(
+                "%-6s  %-7s  %-4s  %-9s  %s", "member", "address", "gets", "encrypted", "certificate (SHA-256)");
         for (Holder holder : plan.report().holders()) {
             List<Item> items = itemsOf(holder, plan.items());
-            String gets = items.isEmpty() ? "nothing" : items.size() == 1 ? items.get(0).what() : Text.counted(items.size(), "key");
+            String gets = items.isEmpty()
+                    ? "nothing"
+                    : items.size() == 1 ? items.get(0).what() : Text.counted(items.size(), "key");
             table.row(
                     holder.name(),
                     holder.address(),
@@ -187,7 +200,8 @@ public final class KeyPush {
                     holder.unreachable() == null ? holder.fingerprint() : "unreachable");
         }
         table.print(err);
-        if (plan.report().asked().encrypts() && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
+        if (plan.report().asked().encrypts()
+                && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
             err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first set"
                     + " passphrase_file under [pushed_keys] there.");
         }
@@ -215,7 +229,8 @@ public final class KeyPush {
     private void send(PushPlan plan) {
         List<Item> part = new ArrayList<>();
         int bytes = 0;
-        try (AdminClient member = new AdminClient(connection.configuration().admin().socket())) {
+        try (AdminClient member =
+                new AdminClient(connection.configuration().admin().socket())) {
             for (Item item : plan.items()) {
                 int size = size(item);
                 if (bytes + size > REQUEST_BYTES) {
@@ -235,7 +250,10 @@ public final class KeyPush {
         KeyGift gift = item.gift();
         return gift == null
                 ? 60
-                : 250 + gift.publicKey().length() + 2 * gift.secret().length + 70 * gift.publicShares().size();
+                : 250
+                        + gift.publicKey().length()
+                        + 2 * gift.secret().length
+                        + 70 * gift.publicShares().size();
     }
 
     private static void send(AdminClient member, PushPlan plan, List<Item> part) {
@@ -262,7 +280,8 @@ public final class KeyPush {
             Map<String, String> commands = new LinkedHashMap<>();
             for (Holder helper : plan.report().holders()) {
                 if (helper.holdings().stream().anyMatch(held -> held.index() > 0) && !helper.equals(lacking)) {
-                    Path file = MemberConnection.siblingConfiguration(own, helper.name()).orElse(own.file());
+                    Path file = MemberConnection.siblingConfiguration(own, helper.name())
+                            .orElse(own.file());
                     commands.put(
                             helper.name(),
                             "raftkms cluster shares repair " + lacking.name() + " -c " + Text.shellWord(file));
@@ -281,7 +300,8 @@ public final class KeyPush {
     private static void requireNone(Collection<String> problems, String toDo) {
         if (!problems.isEmpty()) {
             throw new CommandException(problems.stream()
-                    .map(why -> new CommandException.Failure(MessageCode.KEY_NOT_STORED, why, Optional.ofNullable(toDo)))
+                    .map(why ->
+                            new CommandException.Failure(MessageCode.KEY_NOT_STORED, why, Optional.ofNullable(toDo)))
                     .toList());
         }
     }

@@ -10,6 +10,7 @@ import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.service.api.KeyHolding;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
+
 /**
  * Decides which member gets what, from what the members say that they have. It sends nothing. Closing wipes its secrets.
  *
@@ -87,7 +88,8 @@ final class PushPlan implements AutoCloseable {
                     "the threshold " + key.threshold() + " is above the number of voters with keys, " + count);
         }
         if (key.seed().isPresent() && key.threshold() == null) {
-            lacking(address).forEach(holder -> give(holder, KeyGift.whole(key.seed().get())));
+            lacking(address)
+                    .forEach(holder -> give(holder, KeyGift.whole(key.seed().get())));
         } else if (key.seed().isPresent()) {
             split(key.seed().get(), key.threshold(), address);
         } else {
@@ -135,13 +137,14 @@ final class PushPlan implements AutoCloseable {
         notes.add("This host has seen the whole key " + address + ". Shares protect it only after you have taken"
                 + " the key file offline, and only if this host is not compromised now.");
         if (threshold == holders.size()) {
-            notes.add("With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
+            notes.add(
+                    "With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
         }
         if (allFit(seed.publicKey(), threshold, address)) {
             return;
         }
-        List<KeyShare> shares =
-                RepeatableSplit.of(seed, threshold, holders.stream().map(Holder::id).toList());
+        List<KeyShare> shares = RepeatableSplit.of(
+                seed, threshold, holders.stream().map(Holder::id).toList());
         for (int i = 0; i < holders.size(); i++) {
             Holder holder = holders.get(i);
             Optional<KeyHolding> held = holder.holding(address);
@@ -165,7 +168,8 @@ final class PushPlan implements AutoCloseable {
                     .filter(held -> !held.publicShares().isEmpty())
                     .ifPresent(held -> points.put(
                             held.index(),
-                            ByteString.copyFrom(HexFormat.of().parseHex(held.publicShares().get(0)))));
+                            ByteString.copyFrom(
+                                    HexFormat.of().parseHex(held.publicShares().get(0)))));
         }
         return points.size() == report.holders().size() && Shares.fit(key, threshold, points);
     }
@@ -179,7 +183,8 @@ final class PushPlan implements AutoCloseable {
                     .ifPresent(problems::add);
         }
         List<Holder> lacking = lacking(address);
-        Optional<KeyHolding> own = report.asked().holding(address).filter(held -> held.problem() == null && held.threshold() == null);
+        Optional<KeyHolding> own =
+                report.asked().holding(address).filter(held -> held.problem() == null && held.threshold() == null);
         if (chain.threshold() != null) {
             lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));
             reachable().stream()
@@ -194,18 +199,20 @@ final class PushPlan implements AutoCloseable {
                     + " under [providers] on " + names(lacking) + ", and run raftkms reload there.");
         } else if (!lacking.isEmpty()) {
             List<Holder> having = reachable().stream()
-                    .filter(holder -> holder.holding(address).filter(KeyHolding::inFile).isPresent())
+                    .filter(holder ->
+                            holder.holding(address).filter(KeyHolding::inFile).isPresent())
                     .toList();
             problems.add(report.asked().name() + " does not have the key of " + chain.id()
                     + (having.isEmpty()
-                            ? ", and no reachable member has it in a file; give it with raftkms chain add " + chain.id() + " --key"
+                            ? ", and no reachable member has it in a file; repeat chain add with its key file"
                             : "; run this command on " + having.get(0).name()));
         }
     }
 
     private static Optional<String> conflict(Holder holder, KeyHolding held, Integer threshold) {
         if (held.problem() != null) {
-            return Optional.of(holder.name() + " cannot open its file of key " + held.address() + ": " + held.problem());
+            return Optional.of(
+                    holder.name() + " cannot open its file of key " + held.address() + ": " + held.problem());
         }
         return Objects.equals(held.threshold(), threshold)
                 ? Optional.empty()
@@ -220,7 +227,8 @@ final class PushPlan implements AutoCloseable {
     private static boolean isShare(KeyHolding held, KeyShare share) {
         return held.index() == share.index()
                 && held.publicShares()
-                        .equals(List.of(HexFormat.of().formatHex(share.publicShare().toByteArray())));
+                        .equals(List.of(
+                                HexFormat.of().formatHex(share.publicShare().toByteArray())));
     }
 
     private void give(Holder holder, KeyGift gift) {
@@ -229,7 +237,9 @@ final class PushPlan implements AutoCloseable {
 
     /** Several chains can have one key. */
     private void add(Item item) {
-        if (items.stream().noneMatch(one -> one.address().equals(item.address()) && one.to().equals(item.to()))) {
+        if (items.stream()
+                .noneMatch(
+                        one -> one.address().equals(item.address()) && one.to().equals(item.to()))) {
             items.add(item);
         } else if (item.gift() != null) {
             item.gift().wipe();
@@ -237,11 +247,15 @@ final class PushPlan implements AutoCloseable {
     }
 
     private List<Holder> reachable() {
-        return report.holders().stream().filter(one -> one.unreachable() == null).toList();
+        return report.holders().stream()
+                .filter(one -> one.unreachable() == null)
+                .toList();
     }
 
     private List<Holder> lacking(String address) {
-        return reachable().stream().filter(one -> one.holding(address).isEmpty()).toList();
+        return reachable().stream()
+                .filter(one -> one.holding(address).isEmpty())
+                .toList();
     }
 
     private static String names(List<Holder> holders) {

@@ -10,6 +10,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.List;
+
 /**
  * Splits a key so that the same key, threshold and members always give the same shares. An interrupted push can therefore be
  * completed without replacing a share, and without keeping the shares anywhere. The coefficients are hashes of the seed, as
@@ -24,7 +25,10 @@ final class RepeatableSplit {
         String purpose = "raftkms split 1\n" + threshold + "\n" + String.join("\n", holders);
         try {
             return Shares.split(
-                    seed, threshold, holders.size(), new Hashes(seed, Sha256.of(purpose.getBytes(StandardCharsets.UTF_8))));
+                    seed,
+                    threshold,
+                    holders.size(),
+                    new Hashes(seed, Sha256.of(purpose.getBytes(StandardCharsets.UTF_8))));
         } finally {
             Arrays.fill(seed, (byte) 0);
         }
@@ -47,7 +51,8 @@ final class RepeatableSplit {
         public synchronized void nextBytes(byte[] bytes) {
             for (int from = 0; from < bytes.length; from += Sha256.BYTES) {
                 MessageDigest digest = Sha256.digest();
-                digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(++counter).array());
+                digest.update(
+                        ByteBuffer.allocate(Integer.BYTES).putInt(++counter).array());
                 digest.update(seed);
                 byte[] block = digest.digest(purpose);
                 System.arraycopy(block, 0, bytes, from, Math.min(block.length, bytes.length - from));

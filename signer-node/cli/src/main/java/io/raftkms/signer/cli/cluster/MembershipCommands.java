@@ -1,12 +1,10 @@
 package io.raftkms.signer.cli.cluster;
 
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
-import io.raftkms.consensus.storage.DataDirectory;
-import java.util.Optional;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -33,6 +31,7 @@ import io.raftkms.signer.service.admin.GroupCommands;
 import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.report.ClusterReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -40,6 +39,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -262,9 +262,12 @@ final class MembershipCommands {
                         + " to the other members only"
                         + (signs ? ", and " + argument.peerPort() + " to every relay." : "."));
             }
-            if (!listener && !argument.witness() && like.pushedKeys().passphraseFile().isPresent()) {
-                out.println("  " + step++ + ". Write a passphrase for its pushed keys into the file that passphrase_file"
-                        + " under [pushed_keys] names, with mode 600.");
+            if (!listener
+                    && !argument.witness()
+                    && like.pushedKeys().passphraseFile().isPresent()) {
+                out.println(
+                        "  " + step++ + ". Write a passphrase for its pushed keys into the file that passphrase_file"
+                                + " under [pushed_keys] names, with mode 600.");
             }
             out.println(
                     "  " + step++ + ". Start it there: raftkms start -c HOME/raftkms.toml. It then waits to be added.");
@@ -408,7 +411,8 @@ final class MembershipCommands {
         }
 
         private GroupReport removeOld(MemberConnection connection, JoiningMember joiner) {
-            String successor = listener || joiner.id().isWitness() ? null : joiner.id().name();
+            String successor =
+                    listener || joiner.id().isWitness() ? null : joiner.id().name();
             try {
                 return change(connection, AdminRoute.REMOVE_MEMBER, new RemoveMemberRequest(old, successor));
             } catch (CommandException refused) {

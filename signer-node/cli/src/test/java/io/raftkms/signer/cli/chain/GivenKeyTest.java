@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.chain;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
@@ -11,9 +14,6 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.List;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -48,13 +48,19 @@ class GivenKeyTest {
     void aSplitIsTheSameOnlyForTheSameMembersAndThreshold() {
         List<KeyShare> shares = RepeatableSplit.of(seed, 2, List.of("a#1", "b#2", "c#3"));
 
-        assertThat(Shares.combine(shares.subList(1, 3)).orElseThrow().seed().orElseThrow()).isEqualTo(seed.copy());
+        assertThat(Shares.combine(shares.subList(1, 3)).orElseThrow().seed().orElseThrow())
+                .isEqualTo(seed.copy());
         assertThat(shares.stream().map(KeyShare::publicShare)).doesNotHaveDuplicates();
-        assertThat(first(2, "c#3")).isEqualTo(shares.get(0).value()).isNotEqualTo(first(2, "d#4")).isNotEqualTo(first(3, "c#3"));
+        assertThat(first(2, "c#3"))
+                .isEqualTo(shares.get(0).value())
+                .isNotEqualTo(first(2, "d#4"))
+                .isNotEqualTo(first(3, "c#3"));
     }
 
     private byte[] first(int threshold, String third) {
-        return RepeatableSplit.of(seed, threshold, List.of("a#1", "b#2", third)).get(0).value();
+        return RepeatableSplit.of(seed, threshold, List.of("a#1", "b#2", third))
+                .get(0)
+                .value();
     }
 
     private static GivenKey piped(byte[] input, Integer threshold) {

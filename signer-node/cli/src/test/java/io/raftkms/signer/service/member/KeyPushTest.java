@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.member;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Command;
@@ -20,9 +23,12 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyPushRequest;
+import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.member.StatusScene.Run;
 import io.raftkms.signer.service.report.ClusterReport;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -46,12 +52,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
-import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
-import io.raftkms.signer.service.member.StatusScene.Run;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,14 +95,22 @@ class KeyPushTest {
         Holder b = holders(key).holders().get(1);
         give(true, given);
         assertThat(listing.toString()).contains(b.fingerprint(), "whole key");
-        assertThat(scene.works("cluster cert show --json -c " + scene.file("b"))).contains(b.fingerprint());
+        assertThat(scene.works("cluster cert show --json -c " + scene.file("b")))
+                .contains(b.fingerprint());
         assertThat(push(b.id(), holders(key).asked().fingerprint(), KeyGift.whole(key)))
-                .singleElement().asString().contains("not the confirmed one");
+                .singleElement()
+                .asString()
+                .contains("not the confirmed one");
         assertThat(push("x#0000000000000001", b.fingerprint(), KeyGift.whole(key)))
-                .singleElement().asString().contains("is no voter with keys");
-        KeyGift another = new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null);
+                .singleElement()
+                .asString()
+                .contains("is no voter with keys");
+        KeyGift another =
+                new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null);
         assertThat(push(b.id(), b.fingerprint(), another))
-                .singleElement().asString().contains("does not belong to this public key");
+                .singleElement()
+                .asString()
+                .contains("does not belong to this public key");
         ALL.forEach(name -> assertThat(file(name, key, ".key")).doesNotExist());
 
         // A member that is down is named, and gets the key later.
@@ -118,24 +126,35 @@ class KeyPushTest {
         assertThat(run("chain push").out()).isEqualTo("There is no key to send.\n");
         assertThat(run("chain push chain-3").err()).contains("defines no chain chain-3");
         awaitUsable("chain-2", ALL);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file("c", key, ".key")))).isEqualTo("rw-------");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file("c", key, ".key"))))
+                .isEqualTo("rw-------");
         StatusScene.soon().untilAsserted(() -> {
             assertThat(audit("a")).contains("\"action\":\"sent\",\"peer\":\"c\"");
             assertThat(audit("c")).contains("\"action\":\"stored\",\"peer\":\"a\"");
         });
-        assertThat(filesWith(key)).containsExactlyInAnyOrderElementsOf(ALL.stream().map(name -> file(name, key, ".key")).toList());
+        assertThat(filesWith(key))
+                .containsExactlyInAnyOrderElementsOf(
+                        ALL.stream().map(name -> file(name, key, ".key")).toList());
 
         // A member with an encrypted key stores no plain one.
         Path passphrase = secret("pass", "open sesame\n");
         Path own = scene.configuration("b").keyFiles().get(0).path();
         scene.works("softsign encrypt " + own + " " + own + ".new --passphrase-file " + passphrase);
         Files.move(Path.of(own + ".new"), own, StandardCopyOption.REPLACE_EXISTING);
-        edit("b", text -> text.replace("[[providers.softsign]]\n", "[[providers.softsign]]\npassphrase_file = \"" + passphrase + "\"\n"));
-        List<SecretSeed> many = Stream.concat(Stream.of(KeyType.values()), Stream.generate(() -> KeyType.ED25519).limit(70))
+        edit(
+                "b",
+                text -> text.replace(
+                        "[[providers.softsign]]\n",
+                        "[[providers.softsign]]\npassphrase_file = \"" + passphrase + "\"\n"));
+        List<SecretSeed> many = Stream.concat(
+                        Stream.of(KeyType.values()),
+                        Stream.generate(() -> KeyType.ED25519).limit(70))
                 .map(type -> SecretSeed.random(type, random))
                 .toList();
-        GivenKey[] all = many.stream().map(one -> GivenKey.whole(one.duplicate())).toArray(GivenKey[]::new);
-        assertThatThrownBy(() -> give(false, all)).hasMessageContainingAll("b refuses", "[pushed_keys]", "pushed-keys.pass");
+        GivenKey[] all =
+                many.stream().map(one -> GivenKey.whole(one.duplicate())).toArray(GivenKey[]::new);
+        assertThatThrownBy(() -> give(false, all))
+                .hasMessageContainingAll("b refuses", "[pushed_keys]", "pushed-keys.pass");
         assertThat(file("a", many.get(0), ".key")).doesNotExist();
         edit("b", text -> text + "\n[pushed_keys]\npassphrase_file = \"" + passphrase + "\"\n");
         give(false, Arrays.copyOf(all, 2));
@@ -144,7 +163,9 @@ class KeyPushTest {
         give(false, all);
         Set<ByteString> salts = new HashSet<>();
         for (SecretSeed one : many) {
-            salts.add(EncryptedKeyFile.parse(Files.readAllBytes(file("b", one, ".key"))).lockSalt().orElseThrow());
+            salts.add(EncryptedKeyFile.parse(Files.readAllBytes(file("b", one, ".key")))
+                    .lockSalt()
+                    .orElseThrow());
         }
         assertThat(salts).hasSize(1);
         for (KeyType type : KeyType.values()) {
@@ -166,7 +187,8 @@ class KeyPushTest {
         scene.start();
 
         // As if the command had been killed before c stored its share.
-        assertThat(give(false, GivenKey.ofFile(keyFile, 2)).notes()).anyMatch(note -> note.contains("This host has seen"));
+        assertThat(give(false, GivenKey.ofFile(keyFile, 2)).notes())
+                .anyMatch(note -> note.contains("This host has seen"));
         Files.delete(file("c", key, ".share"));
         byte[] kept = Files.readAllBytes(file("b", key, ".share"));
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, 3))).hasMessageContaining("threshold 2");
@@ -174,9 +196,13 @@ class KeyPushTest {
         List<KeyShare> other = Shares.split(key.copy(), 2, 3, random);
         List<Holder> holders = holders(key).holders();
         assertThat(push(holders.get(1).id(), holders.get(1).fingerprint(), KeyGift.share(other.get(1), other)))
-                .singleElement().asString().contains("never overwritten");
+                .singleElement()
+                .asString()
+                .contains("never overwritten");
         assertThat(push(holders.get(2).id(), holders.get(2).fingerprint(), KeyGift.share(other.get(2), List.of())))
-                .singleElement().asString().contains("does not belong to this public key");
+                .singleElement()
+                .asString()
+                .contains("does not belong to this public key");
         give(false, GivenKey.ofFile(keyFile, 2));
         assertThat(file("b", key, ".share")).hasBinaryContent(kept);
         define("shares", key, 2);
@@ -185,13 +211,17 @@ class KeyPushTest {
 
         // Refreshed shares are left alone.
         scene.works("cluster shares refresh -c " + scene.file("a"));
-        assertThat(give(false, GivenKey.ofFile(keyFile, 2)).members()).allMatch(one -> one.keys().isEmpty());
+        assertThat(give(false, GivenKey.ofFile(keyFile, 2)).members())
+                .allMatch(one -> one.keys().isEmpty());
 
         // The key of chain-1 is in the members' own files, and that of chain-2 was pushed.
         SecretSeed whole = SecretSeed.random(random);
         give(false, GivenKey.whole(whole.duplicate()));
         define("chain-2", whole, null);
-        define(StatusScene.CHAIN, GivenKey.ofFile(directory.resolve("key"), null).publicKey(), null);
+        define(
+                StatusScene.CHAIN,
+                GivenKey.ofFile(directory.resolve("key"), null).publicKey(),
+                null);
         scene.commit(new Command.Enrol(new KeyId("chain-2", whole.publicKey()), new Enrolment.NewChain(1)));
         String old = a.awaitLeader().leader().equals("c") ? "b" : "c";
         String helper = old.equals("c") ? "b" : "c";
@@ -222,10 +252,19 @@ class KeyPushTest {
         List<Integer> ports = FreePorts.take(3);
         scene.works("cluster add d=127.0.0.1:%d,%d,http=%d --ca m/ca --out m/d -c %s"
                 .formatted(ports.get(0), ports.get(1), ports.get(2), scene.file("a")));
-        Files.writeString(scene.file("d"), Files.readString(scene.file("d")).replaceAll("(?m)^\\[\\[(chain|validator|providers\\.softsign)]]\n(?:[^\\[\n].*\n|\n)*", ""));
+        Files.writeString(
+                scene.file("d"),
+                Files.readString(scene.file("d"))
+                        .replaceAll("(?m)^\\[\\[(chain|validator|providers\\.softsign)]]\n(?:[^\\[\n].*\n|\n)*", ""));
         Configuration configuration = scene.configuration("d");
         joined.add(RunningMember.start(
-                configuration, "test", (fault, detail, cause) -> {}, Clock.systemUTC(), random, level -> {}, WarmUp.Amount.NONE));
+                configuration,
+                "test",
+                (fault, detail, cause) -> {},
+                Clock.systemUTC(),
+                random,
+                level -> {},
+                WarmUp.Amount.NONE));
         return configuration.cluster().orElseThrow().self().id() + "=127.0.0.1:" + ports.get(0) + "," + ports.get(1);
     }
 
@@ -234,12 +273,15 @@ class KeyPushTest {
     }
 
     private KeyHoldersReport holders(SecretSeed key) {
-        return a.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(key.publicKey().hex()), List.of()));
+        return a.call(
+                AdminRoute.KEY_HOLDERS,
+                new KeyHoldersRequest(List.of(key.publicKey().hex()), List.of()));
     }
 
     private List<String> push(String member, String fingerprint, KeyGift gift) {
         Delivery delivery = new Delivery(member, fingerprint, List.of(gift), List.of());
-        return a.call(AdminRoute.PUSH_KEYS, new KeyPushRequest(List.of(delivery))).problems();
+        return a.call(AdminRoute.PUSH_KEYS, new KeyPushRequest(List.of(delivery)))
+                .problems();
     }
 
     private void define(String id, SecretSeed key, Integer threshold) {
@@ -247,17 +289,23 @@ class KeyPushTest {
     }
 
     private void define(String id, ConsensusPublicKey key, Integer threshold) {
-        new ChainClient(a, false).define(null, new ChainDefinition(
-                id, key.hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false, false, false));
+        new ChainClient(a, false)
+                .define(
+                        null,
+                        new ChainDefinition(
+                                id, key.hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false,
+                                false, false));
     }
 
     private void awaitUsable(String chain, List<String> names) {
-        StatusScene.soon().untilAsserted(() -> assertThat(a.status().members())
-                .filteredOn(member -> member.facts() != null
-                        && member.facts().keys().stream().anyMatch(key -> key.chainId().equals(chain) && key.usable()))
-                .extracting(ClusterReport.Member::name)
-                .as(chain)
-                .containsAll(names));
+        StatusScene.soon()
+                .untilAsserted(() -> assertThat(a.status().members())
+                        .filteredOn(member -> member.facts() != null
+                                && member.facts().keys().stream()
+                                        .anyMatch(key -> key.chainId().equals(chain) && key.usable()))
+                        .extracting(ClusterReport.Member::name)
+                        .as(chain)
+                        .containsAll(names));
     }
 
     private Run run(String line) {
@@ -275,7 +323,9 @@ class KeyPushTest {
     }
 
     private Path file(String member, SecretSeed key, String suffix) {
-        return scene.file(member).resolveSibling("pushed-keys").resolve(ConsensusAddress.of(key.publicKey()).hex() + suffix);
+        return scene.file(member)
+                .resolveSibling("pushed-keys")
+                .resolve(ConsensusAddress.of(key.publicKey()).hex() + suffix);
     }
 
     private String audit(String member) throws IOException {
@@ -312,7 +362,8 @@ class KeyPushTest {
             for (Path entry : entries) {
                 if (Files.isDirectory(entry)) {
                     found.addAll(files(entry));
-                } else if (Files.isRegularFile(entry) && !entry.getFileName().toString().contains("lock")) {
+                } else if (Files.isRegularFile(entry)
+                        && !entry.getFileName().toString().contains("lock")) {
                     found.add(entry);
                 }
             }

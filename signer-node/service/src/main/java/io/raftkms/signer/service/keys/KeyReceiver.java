@@ -12,6 +12,11 @@ import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHolding;
+import io.raftkms.signer.service.calls.PeerCalls.AskedKeys;
+import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
+import io.raftkms.signer.service.calls.PeerCalls.HeldKeys;
+import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
+import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
@@ -30,11 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.raftkms.signer.service.calls.PeerCalls.HeldKeys;
-import io.raftkms.signer.service.calls.PeerCalls.AskedKeys;
-import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
-import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
-import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
+
 /**
  * Stores the keys that a voter with keys gives to this member, and says which keys the member has. No answer contains a
  * secret. A gift that the member has already is accepted and changes nothing. These gifts are refused:
@@ -135,8 +136,7 @@ public final class KeyReceiver {
         return store.writer();
     }
 
-    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined)
-            throws KeyFaultException {
+    private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined) throws KeyFaultException {
         List<ChainDefinition> using = defined.stream()
                 .filter(chain -> !chain.removed() && chain.publicKey().equals(gift.publicKey()))
                 .toList();
@@ -168,7 +168,8 @@ public final class KeyReceiver {
         if (!same) {
             throw refusal(
                     gift,
-                    held.place() + " has " + (held.threshold() == null ? "the whole key" : "another share, or waits for a repair")
+                    held.place() + " has "
+                            + (held.threshold() == null ? "the whole key" : "another share, or waits for a repair")
                             + ", and is never overwritten");
         }
         return false;
@@ -176,7 +177,8 @@ public final class KeyReceiver {
 
     private void write(MemberId caller, KeyGift gift, PushedKeys.Writer writer) throws KeyFaultException {
         if (gift.threshold() == null) {
-            try (SecretSeed seed = SecretSeed.of(gift.key().type(), gift.secret()).orElseThrow(() -> mismatch(gift))) {
+            try (SecretSeed seed =
+                    SecretSeed.of(gift.key().type(), gift.secret()).orElseThrow(() -> mismatch(gift))) {
                 if (!seed.publicKey().equals(gift.key())) {
                     throw mismatch(gift);
                 }
@@ -230,16 +232,18 @@ public final class KeyReceiver {
             }
             if (Files.exists(store.keyFile(key))) {
                 store.readKey(key).destroy();
-                return Optional.of(new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null));
+                return Optional.of(
+                        new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null));
             }
         } catch (KeyFaultException e) {
             return Optional.of(new KeyHolding(address, "", false, null, 0, List.of(), e.getMessage()));
         }
-        return Optional.ofNullable(opened.get(key)).map(own -> own.share()
-                .map(share -> holding(address, share))
-                .orElseGet(() -> {
+        return Optional.ofNullable(opened.get(key))
+                .map(own -> own.share().map(share -> holding(address, share)).orElseGet(() -> {
                     boolean inFile = own.traits().equals(KeyTraits.IN_MEMORY);
-                    String place = inFile ? "a key file of its configuration" : own.traits().place();
+                    String place = inFile
+                            ? "a key file of its configuration"
+                            : own.traits().place();
                     return new KeyHolding(address, place, inFile, null, 0, List.of(), null);
                 }));
     }

@@ -13,10 +13,15 @@ import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
+import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyPushReport;
 import io.raftkms.signer.service.api.KeyPushRequest;
+import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.calls.PeerCalls.AskedKeys;
+import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
+import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.peer.PeerCall;
 import java.io.IOException;
@@ -35,11 +40,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import io.raftkms.signer.service.calls.PeerCalls.AskedKeys;
-import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
-import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
-import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
-import io.raftkms.signer.service.api.KeyPushRequest.Delivery;
+
 /**
  * Sends keys to other members for a command on this member's own socket. Nothing else calls it, so no member pushes by
  * itself and no peer can ask for a key.
@@ -92,7 +93,10 @@ public final class KeySender {
         Map<String, ChainDefinition> defined = chains.get();
         List<ChainDefinition> wanted = request.chains() == null
                 ? defined.values().stream().filter(chain -> !chain.removed()).toList()
-                : request.chains().stream().distinct().map(id -> inUse(defined, id)).toList();
+                : request.chains().stream()
+                        .distinct()
+                        .map(id -> inUse(defined, id))
+                        .toList();
         Set<String> keys = new LinkedHashSet<>(Objects.requireNonNullElse(request.publicKeys(), List.of()));
         wanted.forEach(chain -> keys.add(chain.publicKey()));
         AskedKeys asked;
@@ -108,7 +112,8 @@ public final class KeySender {
                         wanted.stream()
                                 .map(chain -> new KeyHoldersReport.Chain(
                                         chain.id(),
-                                        ConsensusAddress.of(chain.key().publicKey()).hex(),
+                                        ConsensusAddress.of(chain.key().publicKey())
+                                                .hex(),
                                         chain.threshold()))
                                 .toList()));
     }
@@ -174,7 +179,8 @@ public final class KeySender {
                         problems.add(member.self().name() + " cannot send the key of " + id + ": " + e.getMessage());
                     }
                 }
-                outcomes.add(deliver(delivery, gifts).whenComplete((refusals, failure) -> gifts.forEach(KeyGift::wipe)));
+                outcomes.add(
+                        deliver(delivery, gifts).whenComplete((refusals, failure) -> gifts.forEach(KeyGift::wipe)));
             }
         }
         return all(outcomes).thenApply(refusals -> {
@@ -212,8 +218,9 @@ public final class KeySender {
             return own.take(member.self(), part);
         }
         // Before the call: the secret may arrive even if the answer is lost.
-        part.gifts().forEach(gift ->
-                audit.pushed("sent", receiver.id(), gift.key(), gift.what() + ", only to certificate " + fingerprint));
+        part.gifts()
+                .forEach(gift -> audit.pushed(
+                        "sent", receiver.id(), gift.key(), gift.what() + ", only to certificate " + fingerprint));
         return call(PeerCalls.GIVE_KEYS, receiver, fingerprint, part, STORE);
     }
 

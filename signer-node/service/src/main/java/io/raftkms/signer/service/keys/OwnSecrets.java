@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
+
 /** Reads this member's whole keys for one push: the pushed ones, and the key files of its configuration. Never a share. */
 final class OwnSecrets implements AutoCloseable {
     private final PushedKeys store;

@@ -86,7 +86,12 @@ public final class PushedKeys {
         return Optional.of(
                 chain.threshold() == null
                         ? new SoftsignSettings(
-                                file.toString(), ids, SoftsignKey.formatOf(key.type()), file, passphrase, Optional.of(key))
+                                file.toString(),
+                                ids,
+                                SoftsignKey.formatOf(key.type()),
+                                file,
+                                passphrase,
+                                Optional.of(key))
                         : new ThresholdSettings(file.toString(), ids, file, passphrase));
     }
 
@@ -114,8 +119,8 @@ public final class PushedKeys {
     /** Opens a pushed key, which the caller destroys. */
     SecretSeed readKey(ConsensusPublicKey key) throws KeyFaultException {
         Path file = keyFile(key);
-        SecretSeed seed =
-                new SoftsignKeyFile(secrets, passphrases).read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
+        SecretSeed seed = new SoftsignKeyFile(secrets, passphrases)
+                .read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
         if (!seed.publicKey().equals(key)) {
             seed.destroy();
             throw new KeyFaultException(MessageCode.KEY_DAMAGED, file + " has another key than its name says");
@@ -294,7 +299,8 @@ public final class PushedKeys {
                     .sorted()
                     .toList();
         } catch (IOException | UncheckedIOException e) {
-            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, directory + " cannot be read: " + PlainCause.of(e));
+            throw new KeyFaultException(
+                    MessageCode.FILE_UNREADABLE, directory + " cannot be read: " + PlainCause.of(e));
         }
     }
 

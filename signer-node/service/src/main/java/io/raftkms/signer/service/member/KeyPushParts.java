@@ -10,6 +10,7 @@ import io.raftkms.signer.service.keys.KeySender;
 import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+
 /** Connects both ends of a key push: the peer calls that receive keys, and the routes that send them. */
 final class KeyPushParts {
     private KeyPushParts() {}

@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.keys;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.files.EncryptedKeyFile;
@@ -15,6 +17,7 @@ import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -29,9 +32,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.raftkms.signer.service.calls.PeerCalls.GivenKeys;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,13 +67,19 @@ class KeyReceiverTest {
         List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
 
         assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
-                .singleElement().asString().contains("knows no chain");
+                .singleElement()
+                .asString()
+                .contains("knows no chain");
         chains.put("c", chain(key, null));
         assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split)))
-                .singleElement().asString().contains("uses it whole");
+                .singleElement()
+                .asString()
+                .contains("uses it whole");
         chains.put("c", chain(key, 2));
         assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
-                .singleElement().asString().contains("with threshold 2");
+                .singleElement()
+                .asString()
+                .contains("with threshold 2");
         assertThat(PushedKeys.directory(configuration)).doesNotExist();
     }
 
@@ -88,37 +94,51 @@ class KeyReceiverTest {
             SecretSeed one = SecretSeed.random(random);
             boolean split = i % 50 == 0;
             defined.add(chain(one, split ? 2 : null));
-            gifts.add(split ? KeyGift.share(Shares.split(one.copy(), 2, 3, random).get(0), List.of()) : KeyGift.whole(one));
+            gifts.add(
+                    split
+                            ? KeyGift.share(
+                                    Shares.split(one.copy(), 2, 3, random).get(0), List.of())
+                            : KeyGift.whole(one));
         }
 
         for (List<KeyGift> part : List.of(gifts.subList(0, 2), gifts.subList(2, 200))) {
-            assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyGift[]::new))).isEmpty();
+            assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyGift[]::new)))
+                    .isEmpty();
         }
 
         assertThat(gifts).allSatisfy(gift -> assertThat(gift.secret()).containsOnly(0));
         KeyStores stores = KeyStores.forCommands(secrets, configuration.dataDirectory());
         Set<ByteString> salts = new HashSet<>();
         for (ChainDefinition chain : defined) {
-            KeySettings settings = PushedKeys.settingsOf(configuration, secrets, chain).orElseThrow();
+            KeySettings settings =
+                    PushedKeys.settingsOf(configuration, secrets, chain).orElseThrow();
             try (ConsensusKey opened = stores.open(settings)) {
                 assertThat(opened.publicKey()).isEqualTo(chain.key().publicKey());
             }
             byte[] content = Files.readAllBytes(Path.of(settings.name()));
-            salts.add((chain.threshold() == null ? EncryptedKeyFile.parse(content).lockSalt() : ShareFile.parse(content).salt()).orElseThrow());
+            salts.add((chain.threshold() == null
+                            ? EncryptedKeyFile.parse(content).lockSalt()
+                            : ShareFile.parse(content).salt())
+                    .orElseThrow());
         }
         assertThat(salts).hasSize(2);
         Passphrases passphrases = Passphrases.stored(secrets);
-        assertThat(salts).allSatisfy(salt -> assertThat(passphrases.lock(passphrase, salt)).isSameAs(passphrases.lock(passphrase, salt)));
+        assertThat(salts)
+                .allSatisfy(salt ->
+                        assertThat(passphrases.lock(passphrase, salt)).isSameAs(passphrases.lock(passphrase, salt)));
     }
 
     @Test
     void aDamagedFileIsNamedAndKeptAndDoesNotStopOtherKeys() throws Exception {
         Configuration configuration = configuration("");
         give(configuration, false, OTHER, KeyGift.whole(key));
-        Path file = Path.of(PushedKeys.settingsOf(configuration, secrets, chain(key, null)).orElseThrow().name());
+        Path file = Path.of(PushedKeys.settingsOf(configuration, secrets, chain(key, null))
+                .orElseThrow()
+                .name());
         Files.writeString(file, "damaged");
 
-        List<String> refusals = give(configuration, false, OTHER, KeyGift.whole(key), KeyGift.whole(SecretSeed.random(random)));
+        List<String> refusals =
+                give(configuration, false, OTHER, KeyGift.whole(key), KeyGift.whole(SecretSeed.random(random)));
 
         assertThat(refusals).singleElement().asString().contains(file.toString());
         assertThat(file).hasContent("damaged");
@@ -146,6 +166,17 @@ class KeyReceiverTest {
 
     private static ChainDefinition chain(SecretSeed key, Integer threshold) {
         return new ChainDefinition(
-                "c", key.publicKey().hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false, false, false);
+                "c",
+                key.publicKey().hex(),
+                threshold,
+                List.of(),
+                List.of(),
+                List.of(),
+                null,
+                false,
+                false,
+                false,
+                false,
+                false);
     }
 }

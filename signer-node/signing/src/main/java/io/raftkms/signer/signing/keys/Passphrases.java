@@ -1,12 +1,8 @@
 package io.raftkms.signer.signing.keys;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
-import java.util.Arrays;
-import java.security.MessageDigest;
-import io.raftkms.protocol.Sha256;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
@@ -17,7 +13,11 @@ import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile.KeyOpener;
 import java.io.Console;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.Arrays;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the passphrase of an encrypted key file and opens the key with it. The passphrase is in the configured file,

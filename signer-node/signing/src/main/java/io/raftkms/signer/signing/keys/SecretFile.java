@@ -1,8 +1,5 @@
 package io.raftkms.signer.signing.keys;
 
-import java.nio.channels.ReadableByteChannel;
-import java.nio.channels.Channels;
-import java.io.InputStream;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.storage.FileOwner;
@@ -10,9 +7,12 @@ import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.Passphrase;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
