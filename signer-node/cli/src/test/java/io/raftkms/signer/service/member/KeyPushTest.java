@@ -203,9 +203,10 @@ class KeyPushTest {
                 .singleElement()
                 .asString()
                 .contains("does not belong to this public key");
-        give(false, GivenKey.ofFile(keyFile, 2));
+        Run added = run("chain add shares --key split.key --threshold 2 --validator tcp://127.0.0.1:1 --yes");
+        assertThat(added.exitCode()).as(added.err()).isZero();
+        assertThat(added.out()).startsWith("c has stored 1 key file");
         assertThat(file("b", key, ".share")).hasBinaryContent(kept);
-        define("shares", key, 2);
         awaitUsable("shares", ALL);
         assertThat(filesWith(key)).isEmpty();
 
