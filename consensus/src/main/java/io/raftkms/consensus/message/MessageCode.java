@@ -328,6 +328,18 @@ public enum MessageCode {
             "Certificate does not fit this member",
             "The certificate is valid, but names another member, cluster or host.",
             "Copy the tls/ directory that was created for this member, unless the message says what else to do."),
+    RELAY_NOT_ADMITTED(
+            1650,
+            ExitCode.TLS,
+            "Relay not admitted",
+            "The relay has made its own key, and the members have not admitted that key under the relay's name.",
+            "If the relay is yours, run `raftkms config check` with its relay.toml on its host. Run the command that it prints on a member."),
+    RELAY_CA_NOT_FOUND(
+            1651,
+            ExitCode.TLS,
+            "Cluster's CA not found",
+            "No member that was named has shown a CA certificate with this fingerprint. Nothing was written.",
+            "Open the members' peer ports to this host. Use the command that `raftkms cluster relay invite` prints on a member."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.peer;
 
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
@@ -12,6 +13,14 @@ public interface PeerHandler {
     CompletableFuture<byte[]> sign(MemberId caller, byte[] request, Duration deadline);
 
     CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
+
+    /**
+     * Whether a relay with a self-signed certificate may connect. Called in the handshake; must return at once. The
+     * handler has to check again for each call, because an admission can end while the connection is open.
+     */
+    default boolean admitsRelay(RelayIdentity relay) {
+        return false;
+    }
 
     /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
     default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {

@@ -73,7 +73,7 @@ public final class PeerPort implements AutoCloseable {
                             NettyServerBuilder.forAddress(new InetSocketAddress(port.host(), port.port())),
                             connections,
                             silence))
-                    .sslContext(tls.forPeerPort())
+                    .sslContext(tls.forPeerPort(handler::admitsRelay))
                     .maxInboundMessageSize(PeerMethods.MAX_MESSAGE_BYTES)
                     .permitKeepAliveTime(KEEP_ALIVE_TOLERATED_SECONDS, TimeUnit.SECONDS)
                     .permitKeepAliveWithoutCalls(true)

@@ -1,5 +1,6 @@
 package io.raftkms.consensus.tls;
 
+import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -60,6 +61,7 @@ public final class MemberTls implements MemberCertificates {
     private final Clock clock;
     private final BiConsumer<MessageCode, String> refused;
     private final ReplaceableKey keys;
+    private final ReplaceableKey peerPortKeys;
     private final ClusterTrust members;
     private volatile TlsMaterial material;
     private volatile Runnable renewed = () -> {};
@@ -76,6 +78,7 @@ public final class MemberTls implements MemberCertificates {
         this.refused = refused;
         this.material = material;
         this.keys = new ReplaceableKey(material);
+        this.peerPortKeys = new ReplaceableKey(material.showingAuthorities());
         this.members = trusting(member -> true);
     }
 
@@ -131,6 +134,7 @@ public final class MemberTls implements MemberCertificates {
             sameCertificate = next.chain().equals(material.chain());
             material = next;
             keys.replace(next);
+            peerPortKeys.replace(next.showingAuthorities());
         }
         if (!sameCertificate) {
             renewed.run();
@@ -153,16 +157,22 @@ public final class MemberTls implements MemberCertificates {
     /** Performs a full handshake, never a resumed one, and closes the connection afterwards. */
     @Override
     public CertificateFacts handshakeWith(MemberSettings.Member member, Duration limit) throws IOException {
+        return handshake(keys, trusting(member.id()::equals), new HostPort(member.host(), member.peerPort()), limit);
+    }
+
+    /** @param keys null to show no certificate */
+    static CertificateFacts handshake(KeyManager keys, TrustManager trust, HostPort peer, Duration limit)
+            throws IOException {
         SSLContext context;
         try {
             context = SSLContext.getInstance(PROTOCOL);
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trusting(member.id()::equals)}, null);
+            context.init(keys == null ? new KeyManager[0] : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         } catch (GeneralSecurityException e) {
             throw new IOException("this Java has no " + PROTOCOL, e);
         }
-        try (Socket connection = HostConnection.open(member.host(), member.peerPort(), limit);
+        try (Socket connection = HostConnection.open(peer.host(), peer.port(), limit);
                 SSLSocket socket = (SSLSocket)
-                        context.getSocketFactory().createSocket(connection, member.host(), member.peerPort(), true)) {
+                        context.getSocketFactory().createSocket(connection, peer.host(), peer.port(), true)) {
             socket.setSoTimeout(Math.toIntExact(limit.toMillis()));
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setProtocols(new String[] {PROTOCOL});
@@ -198,17 +208,22 @@ public final class MemberTls implements MemberCertificates {
      * would keep the certificate of the first handshake, even if the caller has renewed it, and would not check it.
      */
     public SslContext forPort() throws SSLException {
-        return forPort(members);
+        return forPort(keys, members);
     }
 
-    /** As {@link #forPort}, but it accepts the cluster's relays too. */
-    public SslContext forPeerPort() throws SSLException {
+    /**
+     * As {@link #forPort}, but it accepts the cluster's relays too, and shows the certificates of the CA.
+     *
+     * @param admitted whether the key of a relay's self-signed certificate is admitted under its name
+     */
+    public SslContext forPeerPort(Predicate<RelayIdentity> admitted) throws SSLException {
         Predicate<X509Certificate> accepted = ofMember(any -> true)
                 .or(certificate -> RelayIdentity.of(certificate).isPresent());
-        return forPort(new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused));
+        ClusterTrust issued = new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused);
+        return forPort(peerPortKeys, new PeerPortTrust(issued, admitted));
     }
 
-    private SslContext forPort(ClusterTrust callers) throws SSLException {
+    private static SslContext forPort(ReplaceableKey keys, X509ExtendedTrustManager callers) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(keys)
                 .trustManager(callers)
                 .clientAuth(ClientAuth.REQUIRE)

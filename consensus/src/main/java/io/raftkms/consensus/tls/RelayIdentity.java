@@ -1,5 +1,8 @@
 package io.raftkms.consensus.tls;
 
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -10,13 +13,16 @@ import java.util.regex.Pattern;
 
 /**
  * Who a relay is, according to its certificate. The common name is {@code relay:NAME}, which no member can have, and
- * each chain is a subject alternative name {@code urn:raftkms:chain:ID}.
+ * each chain is a subject alternative name {@code urn:raftkms:chain:ID}. A self-signed certificate proves only its key:
+ * it allows no chain, and its name counts only while an operator has admitted the key under that name.
  *
  * @param name 1-32 lower-case letters, digits and hyphens
- * @param chains the chains for which it may ask for signatures
+ * @param chains the chains that the CA has allowed
  * @param until when the certificate expires
+ * @param fingerprint SHA-256 of the public key (SubjectPublicKeyInfo), in lower-case hex
+ * @param selfSigned whether the relay made the certificate itself
  */
-public record RelayIdentity(String name, List<String> chains, Instant until) {
+public record RelayIdentity(String name, List<String> chains, Instant until, String fingerprint, boolean selfSigned) {
     /** The form of a name. */
     public static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
 
@@ -36,7 +42,33 @@ public record RelayIdentity(String name, List<String> chains, Instant until) {
                 .map(text -> text.substring(COMMON_NAME.length()))
                 .filter(NAME.asMatchPredicate())
                 .map(name -> new RelayIdentity(
-                        name, chains(certificate), certificate.getNotAfter().toInstant()));
+                        name,
+                        isSelfSigned(certificate) ? List.of() : chains(certificate),
+                        certificate.getNotAfter().toInstant(),
+                        fingerprint(certificate),
+                        isSelfSigned(certificate)));
+    }
+
+    /**
+     * Whether a certificate names itself as its issuer. The peer port decides by this alone which check a relay's
+     * certificate has to pass, so every later use knows which one it has passed.
+     */
+    public static boolean isSelfSigned(X509Certificate certificate) {
+        return certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
+    }
+
+    private static String fingerprint(X509Certificate certificate) {
+        try {
+            byte[] key = certificate.getPublicKey().getEncoded();
+            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+
+    /** The command with which an operator admits this relay's key, on a member. */
+    public String admittingCommand() {
+        return "raftkms cluster relay admit " + name + " --fingerprint " + fingerprint;
     }
 
     private static List<String> chains(X509Certificate certificate) {

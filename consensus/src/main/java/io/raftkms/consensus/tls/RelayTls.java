@@ -1,5 +1,8 @@
 package io.raftkms.consensus.tls;
 
+import io.raftkms.consensus.names.HostPort;
+import java.io.IOException;
+import java.time.Duration;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
@@ -16,12 +19,16 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
  * member of that cluster whose certificate names the address that was dialled.
  */
 public final class RelayTls {
+    private final TlsMaterial material;
+    private final ClusterTrust members;
     private final RelayIdentity identity;
     private final SslContext context;
 
-    private RelayTls(RelayIdentity identity, SslContext context) {
-        this.identity = identity;
-        this.context = context;
+    private RelayTls(TlsMaterial material, ClusterTrust members) throws SSLException {
+        this.material = material;
+        this.members = members;
+        this.identity = RelayIdentity.of(material.chain().get(0)).orElseThrow();
+        this.context = MemberTls.forChannel(new ReplaceableKey(material), members);
     }
 
     /**
@@ -32,14 +39,13 @@ public final class RelayTls {
      */
     public static RelayTls load(MemberSettings.Tls files, Clock clock, BiConsumer<MessageCode, String> refused)
             throws MemberFaultException {
-        TlsMaterial material = TlsMaterial.read(files, clock.instant(), TlsMaterial.CertificateChecks::requireRelay);
+        TlsMaterial material = TlsMaterial.readOfRelay(files, clock.instant());
         X509Certificate own = material.chain().get(0);
         String cluster = CertificateSubject.of(own).organizations().get(0);
         ClusterTrust members =
                 new ClusterTrust(() -> material, cluster, clock, MemberTls.ofMember(any -> true), refused);
         try {
-            return new RelayTls(
-                    RelayIdentity.of(own).orElseThrow(), MemberTls.forChannel(new ReplaceableKey(material), members));
+            return new RelayTls(material, members);
         } catch (SSLException e) {
             throw new MemberFaultException(MessageCode.TLS_INVALID, "This Java cannot use the TLS material.", e);
         }
@@ -47,6 +53,20 @@ public final class RelayTls {
 
     public RelayIdentity identity() {
         return identity;
+    }
+
+    /** Whether handshakes would have the same result with the other material. */
+    public boolean sameAs(RelayTls other) {
+        return material.sameAs(other.material);
+    }
+
+    /**
+     * Performs a handshake with a member's peer port, and closes the connection. Blocks.
+     *
+     * @throws IOException if the member cannot be reached, or one of the two rejects the other's certificate
+     */
+    public void handshakeWith(HostPort member, Duration limit) throws IOException {
+        MemberTls.handshake(new ReplaceableKey(material), members, member, limit);
     }
 
     /** The context for channels to members. */

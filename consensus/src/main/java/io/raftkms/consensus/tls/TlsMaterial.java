@@ -1,5 +1,7 @@
 package io.raftkms.consensus.tls;
 
+import java.util.Comparator;
+import java.util.stream.Stream;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -48,6 +50,8 @@ record TlsMaterial(
         PrivateKey key,
         X509ExtendedTrustManager trust,
         RevokedCertificates revoked) {
+    /** Java refuses a handshake with more than ten certificates. */
+    private static final int LONGEST_CHAIN = 6;
 
     /**
      * @param files the files to read instead of those in the settings
@@ -56,15 +60,29 @@ record TlsMaterial(
      */
     static TlsMaterial read(MemberSettings settings, MemberSettings.Tls files, String host, Instant now)
             throws MemberFaultException {
-        return read(files, now, checks -> checks.requireSubject(settings.self(), settings.clusterId(), host));
+        return read(files, now, (checks, authorities, chain) -> {
+            checks.requireIssuedBy(authorities, chain, now);
+            checks.requireSubject(settings.self(), settings.clusterId(), host);
+        });
     }
 
-    /** Checks whom a certificate names. */
-    interface SubjectCheck {
-        void run(CertificateChecks checks) throws MemberFaultException;
+    /** As {@link #read}, for a relay, whose certificate may be self-signed. */
+    static TlsMaterial readOfRelay(MemberSettings.Tls files, Instant now) throws MemberFaultException {
+        return read(files, now, (checks, authorities, chain) -> {
+            if (!RelayIdentity.isSelfSigned(chain.get(0))) {
+                checks.requireIssuedBy(authorities, chain, now);
+            }
+            checks.requireRelay();
+        });
     }
 
-    static TlsMaterial read(MemberSettings.Tls files, Instant now, SubjectCheck subject) throws MemberFaultException {
+    /** Checks who issued a certificate, and whom it names. */
+    private interface SubjectCheck {
+        void run(CertificateChecks checks, List<X509Certificate> authorities, List<X509Certificate> chain)
+                throws MemberFaultException;
+    }
+
+    private static TlsMaterial read(MemberSettings.Tls files, Instant now, SubjectCheck subject) throws MemberFaultException {
         List<X509Certificate> authorities = authorities(files, now);
         List<X509Certificate> chain = PemFiles.certificates(files.certificate());
         PrivateKey key = PemFiles.privateKey(files.key());
@@ -72,8 +90,7 @@ record TlsMaterial(
         CertificateChecks checks = new CertificateChecks(files.certificate(), chain.get(0));
         checks.requireValidAt(now);
         checks.requireMatching(key, files.key());
-        checks.requireIssuedBy(authorities, chain, now);
-        subject.run(checks);
+        subject.run(checks, authorities, chain);
         checks.requireNotRevoked(revoked);
         try {
             return new TlsMaterial(authorities, chain, key, trustManager(authorities), revoked);
@@ -113,6 +130,28 @@ record TlsMaterial(
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(store);
         return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    /**
+     * The same material, with the authorities at the end of the chain, from where a new relay takes them. The issuer
+     * comes first: the other end validates the chain up to the first certificate that it trusts.
+     */
+    TlsMaterial showingAuthorities() {
+        X509Certificate last = chain.get(chain.size() - 1);
+        Stream<X509Certificate> shown = authorities.stream()
+                .filter(authority -> !chain.contains(authority))
+                .sorted(Comparator.comparing(authority -> !isSignedBy(last, authority)))
+                .limit(Math.max(0, LONGEST_CHAIN - chain.size()));
+        return new TlsMaterial(authorities, Stream.concat(chain.stream(), shown).toList(), key, trust, revoked);
+    }
+
+    static boolean isSignedBy(X509Certificate certificate, X509Certificate issuer) {
+        try {
+            certificate.verify(issuer.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException another) {
+            return false;
+        }
     }
 
     /** True if handshakes would have the same result with the other material. */
@@ -226,7 +265,7 @@ record TlsMaterial(
                 throw fault(
                         MessageCode.TLS_MISMATCH,
                         "is that of " + subject.commonName().orElse("nobody")
-                                + ", not of a relay: `raftkms cluster relay add` makes one");
+                                + ", not of a relay: `raftkms relay init` makes one");
             }
         }
 

@@ -1,5 +1,9 @@
 package io.raftkms.consensus.cluster;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.peer.PeerHandler;
@@ -14,6 +18,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * text, but keeps its future for the test.
  */
 final class EchoHandler implements PeerHandler {
+    /** Fingerprints of the keys of relays that may connect, whatever their name. */
+    final Set<String> admitted = ConcurrentHashMap.newKeySet();
+
     final List<CompletableFuture<byte[]>> unanswered = new CopyOnWriteArrayList<>();
     final List<Duration> deadlines = new CopyOnWriteArrayList<>();
     final List<String> refusals = new CopyOnWriteArrayList<>();
@@ -38,5 +45,17 @@ final class EchoHandler implements PeerHandler {
     @Override
     public void refused(MessageCode fault, String detail) {
         refusals.add(fault.name() + " " + detail);
+    }
+
+    @Override
+    public boolean admitsRelay(RelayIdentity relay) {
+        return admitted.contains(relay.fingerprint());
+    }
+
+    /** Answers with the name and the chains that the peer port has read from the certificate. */
+    @Override
+    public CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        String seen = relay.identity().name() + relay.identity().chains();
+        return CompletableFuture.completedFuture(seen.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -1,5 +1,16 @@
 package io.raftkms.consensus.cluster;
 
+import io.raftkms.consensus.tls.PemFiles;
+import java.net.Socket;
+import java.security.MessageDigest;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.HexFormat;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -162,6 +173,120 @@ class ForeignCallersTest {
             assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, method));
         }
         assertStatus(Status.Code.UNAVAILABLE, () -> requestVote(raft, STRANGER, member.id()));
+    }
+
+    @Test
+    void selfSignedRelayConnectsOnlyWhenAdmittedAndThenOnlyForTheMethodsOfRelays() throws Exception {
+        MemberSettings.Tls files =
+                cluster.authority.selfSigned(directory.resolve("own"), TestCluster.CLUSTER_ID, "relay:node");
+        assertStatus(
+                Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
+
+        admit(files);
+        ManagedChannel peer = channel(files, member.peerPort());
+
+        assertThat(call(peer, PeerMethods.RELAY_STATUS))
+                .asString()
+                .as("the chain that it has written into its certificate does not count")
+                .isEqualTo("node[]");
+        for (MethodDescriptor<byte[], byte[]> method :
+                List.of(PeerMethods.SIGN, PeerMethods.STATUS, PeerMethods.HELLO)) {
+            assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, method));
+        }
+        assertStatus(
+                Status.Code.UNAVAILABLE, () -> requestVote(channel(files, member.raftPort()), member.id(), member.id()));
+    }
+
+    @Test
+    void selfSignedCertificateThatNamesAMemberConnectsNowhereEvenIfItsKeyIsAdmitted() throws Exception {
+        String name = member.id().toString();
+        for (List<String> names : List.of(List.of(name), List.of("relay:node", name), List.of(name, "relay:node"))) {
+            MemberSettings.Tls files = cluster.authority.selfSigned(
+                    directory.resolve("as-member"), TestCluster.CLUSTER_ID, names.toArray(String[]::new));
+            admit(files);
+
+            assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.STATUS));
+            assertStatus(
+                    Status.Code.UNAVAILABLE,
+                    () -> requestVote(channel(files, member.raftPort()), member.id(), member.id()));
+        }
+    }
+
+    @Test
+    void relayOfAnotherAuthorityIsRefusedEvenIfItsKeyIsAdmitted() throws Exception {
+        MemberSettings.Tls files =
+                new TestAuthority("other CA").issueRelay(directory.resolve("other"), "node", TestCluster.CLUSTER_ID);
+        admit(files);
+
+        assertStatus(
+                Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
+    }
+
+    private static void admit(MemberSettings.Tls files) throws Exception {
+        byte[] key = PemFiles.certificates(files.certificate()).get(0).getPublicKey().getEncoded();
+        cluster.handlers
+                .get(member.id())
+                .admitted
+                .add(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key)));
+    }
+
+    /** Shows the certificate of these files, and trusts the cluster's CA. */
+    private ManagedChannel channel(MemberSettings.Tls files, int port) throws SSLException {
+        SslContext context = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .keyManager(new ShownAlways(files))
+                .trustManager(cluster.settings(member.id()).tls().ca().toFile())
+                .build();
+        return track(NettyChannelBuilder.forAddress("127.0.0.1", port).sslContext(context));
+    }
+
+    /** Java's own key manager would keep back a certificate whose issuer the other end has not named. */
+    private static final class ShownAlways extends X509ExtendedKeyManager {
+        private final X509Certificate[] chain;
+        private final PrivateKey key;
+
+        ShownAlways(MemberSettings.Tls files) throws SSLException {
+            try {
+                chain = PemFiles.certificates(files.certificate()).toArray(X509Certificate[]::new);
+                key = PemFiles.privateKey(files.key());
+            } catch (MemberFaultException e) {
+                throw new SSLException(e);
+            }
+        }
+
+        @Override
+        public String chooseEngineClientAlias(String[] keyTypes, Principal[] issuers, SSLEngine engine) {
+            return chooseClientAlias(keyTypes, issuers, null);
+        }
+
+        @Override
+        public String chooseClientAlias(String[] keyTypes, Principal[] issuers, Socket socket) {
+            return List.of(keyTypes).contains("EC") ? "own" : null;
+        }
+
+        @Override
+        public X509Certificate[] getCertificateChain(String alias) {
+            return chain;
+        }
+
+        @Override
+        public PrivateKey getPrivateKey(String alias) {
+            return key;
+        }
+
+        @Override
+        public String[] getClientAliases(String keyType, Principal[] issuers) {
+            return new String[] {"own"};
+        }
+
+        @Override
+        public String[] getServerAliases(String keyType, Principal[] issuers) {
+            return null;
+        }
+
+        @Override
+        public String chooseServerAlias(String keyType, Principal[] issuers, Socket socket) {
+            return null;
+        }
     }
 
     @Test

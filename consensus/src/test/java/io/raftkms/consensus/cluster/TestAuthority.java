@@ -1,5 +1,6 @@
 package io.raftkms.consensus.cluster;
 
+import java.util.List;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -60,6 +61,33 @@ final class TestAuthority {
                 HOST,
                 now.minus(Duration.ofHours(1)),
                 now.plus(Duration.ofDays(1)));
+    }
+
+    /** Writes files that trust this CA, with a self-signed certificate whose subject has these common names. */
+    MemberSettings.Tls selfSigned(Path directory, String clusterId, String... commonNames)
+            throws IOException, OperatorCreationException {
+        Files.createDirectories(directory);
+        KeyPair own = newKeys();
+        X500NameBuilder names = new X500NameBuilder().addRDN(BCStyle.O, clusterId);
+        List.of(commonNames).forEach(commonName -> names.addRDN(BCStyle.CN, commonName));
+        X500Name subject = names.build();
+        byte[] certificate = new JcaX509v3CertificateBuilder(
+                        subject,
+                        BigInteger.valueOf(serial++),
+                        Date.from(now.minus(Duration.ofHours(1))),
+                        Date.from(now.plus(Duration.ofDays(1))),
+                        subject,
+                        own.getPublic())
+                .addExtension(
+                        Extension.subjectAlternativeName,
+                        false,
+                        new GeneralNames(new GeneralName(GeneralName.uniformResourceIdentifier, RelayIdentity.uriOf("chain-1"))))
+                .build(new JcaContentSignerBuilder("SHA256withECDSA").build(own.getPrivate()))
+                .getEncoded();
+        return new MemberSettings.Tls(
+                pem(directory.resolve("ca.pem"), "CERTIFICATE", certificate()),
+                pem(directory.resolve("own.pem"), "CERTIFICATE", certificate),
+                pem(directory.resolve("own.key"), "PRIVATE KEY", own.getPrivate().getEncoded()));
     }
 
     private MemberSettings.Tls issue(

@@ -43,6 +43,7 @@ final class Readers {
             entry("signer.cli.state.StateExportCommand", "hands the bytes to StateFile"),
             entry("signer.cli.state.StateCommand", "hands the bytes to RecoveryFile"),
             entry("signer.service.relay.KnownMembers", "the relay's own list, handed to AdminJson"),
+            entry("signer.service.relay.SavedChains", "the relay's own list, handed to AdminJson"),
             entry("signer.service.admin.RevokedRelays", "lines that must be names of relays"),
             entry("signer.cli.growth.Growth", "hands the bytes to AdminJson"),
             entry("signer.cli.growth.Handover", "hands the bytes to AdminJson"),

@@ -141,7 +141,7 @@ public final class ConfigurationFile {
         if (toml.contains("cluster") || toml.contains("providers")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is the file of a member; a relay has a relay.toml, which raftkms cluster relay add writes");
+                    "this is the file of a member; a relay has a relay.toml, which raftkms relay init writes");
         }
         return RelayConfiguration.read(new Section(RelayConfiguration.FILE, toml, Spot.START, reading))
                 .<ConfigurationReading>map(valid -> new ConfigurationReading.OfRelay(valid, reading.notices()))
@@ -152,7 +152,7 @@ public final class ConfigurationFile {
         if (toml.contains("relay")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is the file of a relay, and only raftkms relay and raftkms config check take it; run other commands on a member");
+                    "this is the file of a relay, and only raftkms relay, reload, doctor and config check take it; run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));

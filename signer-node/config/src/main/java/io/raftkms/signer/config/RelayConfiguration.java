@@ -1,5 +1,7 @@
 package io.raftkms.signer.config;
 
+import java.util.ArrayList;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -14,19 +16,24 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * A valid relay.toml. All paths are absolute.
+ * A relay.toml with which a relay can run. All paths are absolute. A {@code [[validator]]} table with a mistake is left
+ * out, so that it does not stop the other chains.
  *
  * @param file the configuration file; its directory is the relay's home
  * @param members peer ports of the members that the relay asks first; it learns of the others from them
  * @param http where it serves health and metrics
  * @param validators their {@code key} is the address of a consensus key, in upper-case hex
+ * @param mistakes in the tables that were left out
+ * @param brokenChains the chains that those tables name
  */
 public record RelayConfiguration(
         Path file,
         List<SocketAddressText> members,
         SocketAddressText http,
         LogSettings log,
-        List<ValidatorSettings> validators) {
+        List<ValidatorSettings> validators,
+        List<Problem> mistakes,
+        Set<String> brokenChains) {
     public static final String FILE_NAME = "relay.toml";
     public static final String CA = "tls/ca.pem";
     public static final String CERTIFICATE = "tls/relay.pem";
@@ -49,7 +56,7 @@ public record RelayConfiguration(
     static final Table TABLE = new Table(
             "[relay]",
             "Only in the `relay.toml` of a [relay](relay.md). That file also takes `[log]` and `[[validator]]`; there,"
-                    + " `key` is the address of the key, as `cluster status` shows it. Every change needs a restart.",
+                    + " `key` is the address of the key, as `cluster status` shows it. `raftkms reload` applies changes of `[[validator]]`; other changes need a restart.",
             List.of(MEMBERS, HTTP));
 
     /** What {@code [relay]} says. */
@@ -60,13 +67,18 @@ public record RelayConfiguration(
     }
 
     private static final Key<Own> RELAY_TABLE = Key.required("relay", ValueTypes.table(TABLE, Own::read), "");
-    private static final Key<List<Entry<ValidatorSettings>>> VALIDATOR =
-            Key.required("validator", Configuration.VALIDATOR.type(), "");
+    private static final Key<List<Entry<Optional<ValidatorSettings>>>> VALIDATOR = Key.unset(
+            "validator",
+            ValueTypes.tables(ValidatorSettings.TABLE, table -> Optional.of(readValidator(table))),
+            "none",
+            "");
     static final Table FILE = new Table("a relay's file", "", List.of(RELAY_TABLE, Configuration.LOG, VALIDATOR));
 
     public RelayConfiguration {
         members = List.copyOf(members);
         validators = List.copyOf(validators);
+        mistakes = List.copyOf(mistakes);
+        brokenChains = Set.copyOf(brokenChains);
     }
 
     public Path home() {
@@ -77,46 +89,62 @@ public record RelayConfiguration(
         return new MemberSettings.Tls(home().resolve(CA), home().resolve(CERTIFICATE), home().resolve(CERTIFICATE_KEY));
     }
 
+    /** Where the running relay takes commands. */
+    public Path socket() {
+        return home().resolve("relay.sock");
+    }
+
     /** See {@link HttpSettings#isChosen}. */
     public boolean isHttpChosen() {
         return !http.equals(DEFAULT_HTTP);
     }
 
     static Optional<RelayConfiguration> read(Section file) {
-        List<Entry<ValidatorSettings>> validators = file.read(VALIDATOR).orElse(List.of());
-        if (validators.isEmpty() && file.has(VALIDATOR) && file.isSound(VALIDATOR)) {
-            file.problem(VALIDATOR, MessageCode.CONFIGURATION_MISSING_KEY, "a relay needs at least one validator node");
-        }
+        Optional<Own> own = file.read(RELAY_TABLE);
+        Optional<LogSettings> log = file.read(Configuration.LOG);
+        boolean usable = file.reading().problemCount() == 0;
+
+        List<ValidatorSettings> validators = new ArrayList<>();
+        Set<String> broken = new HashSet<>();
         Set<String> addresses = new HashSet<>();
-        for (Entry<ValidatorSettings> entry : validators) {
-            if (!addresses.add(entry.value().address().toString())) {
+        for (Entry<Optional<ValidatorSettings>> entry : file.read(VALIDATOR).orElse(List.of())) {
+            Optional<ValidatorSettings> node = entry.value();
+            if (node.isPresent() && addresses.add(node.get().address().toString())) {
+                validators.add(node.get());
+                continue;
+            }
+            if (node.isPresent()) {
                 entry.section()
                         .problem(
                                 ValidatorSettings.ADDR,
                                 MessageCode.CONFIGURATION_CONFLICT,
                                 "this node is configured twice");
             }
-            if (!entry.value().key().map(key -> key.matches("[0-9A-Fa-f]{40}")).orElse(true)) {
-                entry.section()
-                        .problem(
-                                ValidatorSettings.KEY,
-                                MessageCode.CONFIGURATION_BAD_VALUE,
-                                "a relay names a key by its address: the 40 hex digits that cluster status shows");
-            }
+            entry.section().read(ValidatorSettings.CHAIN_ID).ifPresent(broken::add);
         }
-        return file.ifSound(() -> {
-            Own own = file.value(RELAY_TABLE);
-            return new RelayConfiguration(
-                    file.reading().file(),
-                    own.members(),
-                    own.http(),
-                    file.value(Configuration.LOG),
-                    validators.stream()
-                            .map(Entry::value)
-                            .map(one -> one.key()
-                                    .map(key -> one.choosing(key.toUpperCase(Locale.ROOT)))
-                                    .orElse(one))
-                            .toList());
-        });
+        return own.filter(sound -> usable)
+                .map(relay -> new RelayConfiguration(
+                        file.reading().file(),
+                        relay.members(),
+                        relay.http(),
+                        log.orElseThrow(),
+                        validators,
+                        file.reading().problems(),
+                        broken));
+    }
+
+    private static Optional<ValidatorSettings> readValidator(Section table) {
+        if (!table.read(ValidatorSettings.KEY)
+                .map(key -> key.matches("[0-9A-Fa-f]{40}"))
+                .orElse(true)) {
+            table.problem(
+                    ValidatorSettings.KEY,
+                    MessageCode.CONFIGURATION_BAD_VALUE,
+                    "a relay names a key by its address: the 40 hex digits that cluster status shows");
+        }
+        return ValidatorSettings.read(table)
+                .map(node -> node.key()
+                        .map(key -> node.choosing(key.toUpperCase(Locale.ROOT)))
+                        .orElse(node));
     }
 }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.config;
 
+import java.util.Optional;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
@@ -43,7 +44,7 @@ public final class ConfigCommand extends CommandGroup {
             description = {
                 "Check a raftkms.toml, tmkms.toml or relay.toml.",
                 "Shows all errors at once, each with line, column and a suggestion. Then checks the key and TLS files that"
-                        + " it names, as a start does: missing, unreadable, open to others, damaged. For a relay, it checks only relay.toml itself.",
+                        + " it names, as a start does: missing, unreadable, open to others, damaged. For a relay, it prints the command that admits its key.",
                 "Warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
                 "For a noise:// address it shows this member's peer id, and the line that the node needs."
             },
@@ -88,15 +89,10 @@ public final class ConfigCommand extends CommandGroup {
             Path file = environment.path(given);
             ConfigurationReading reading = ConfigurationFile.readEither(file);
             if (reading instanceof ConfigurationReading.OfRelay relay) {
-                return accept(file, relay);
+                return checkRelay(file, relay);
             }
             if (reading instanceof ConfigurationReading.Invalid invalid) {
-                List<Finding> problems = invalid.problems().stream()
-                        .map(one -> Finding.of(one.fault().code(), one.spot(), one.text()))
-                        .toList();
-                return refuse(
-                        Problem.failures(file, invalid.problems()),
-                        new Result(file.toString(), false, problems, List.of(), List.of(), List.of()));
+                return refuse(file, invalid.problems());
             }
             ConfigurationReading.Valid valid = (ConfigurationReading.Valid) reading;
             ConfiguredFiles.Findings found = new ConfiguredFiles(valid.configuration(), environment.clock()).check();
@@ -130,16 +126,45 @@ public final class ConfigCommand extends CommandGroup {
             return ExitCode.OK.code();
         }
 
-        private int accept(Path file, ConfigurationReading.OfRelay relay) {
-            List<Finding> notices = relay.notices().stream()
-                    .map(one -> Finding.of("", one.spot(), one.text()))
-                    .toList();
-            result.print(new Result(file.toString(), true, List.of(), notices, List.of(), List.of()), out -> {
-                out.println(file + " is valid: a relay; "
-                        + Text.counted(relay.configuration().validators().size(), "validator node"));
+        private int checkRelay(Path file, ConfigurationReading.OfRelay relay) {
+            if (!relay.configuration().mistakes().isEmpty()) {
+                return refuse(file, relay.configuration().mistakes());
+            }
+            RelayFiles found = RelayFiles.check(relay.configuration(), environment.clock());
+            Optional<String> admission = found.tls()
+                    .map(tls -> "to admit its key for the chains that the cluster defines, run once on a member: "
+                            + tls.identity().admittingCommand());
+            Result checked = new Result(
+                    file.toString(),
+                    found.faults().isEmpty(),
+                    found.faults().stream()
+                            .map(one -> new Finding(one.code().code(), 0, 0, one.detail()))
+                            .toList(),
+                    Stream.concat(
+                                    relay.notices().stream().map(one -> Finding.of("", one.spot(), one.text())),
+                                    found.warnings().stream().map(one -> new Finding("", 0, 0, one)))
+                            .toList(),
+                    List.of(),
+                    List.of());
+            if (!checked.valid()) {
+                return refuse(found.faults(), checked);
+            }
+            result.print(checked, out -> {
+                out.println(file + " is valid: a relay; " + Text.counted(found.nodes().size(), "validator node"));
                 relay.notices().forEach(notice -> out.println(text(file, notice)));
+                found.warnings().forEach(one -> out.println("warning: " + one));
+                admission.ifPresent(out::println);
             });
             return ExitCode.OK.code();
+        }
+
+        private int refuse(Path file, List<Problem> problems) {
+            List<Finding> findings = problems.stream()
+                    .map(one -> Finding.of(one.fault().code(), one.spot(), one.text()))
+                    .toList();
+            return refuse(
+                    Problem.failures(file, problems),
+                    new Result(file.toString(), false, findings, List.of(), List.of(), List.of()));
         }
 
         private static String text(Path file, Notice notice) {

@@ -128,7 +128,7 @@ public final class ConfiguredFiles {
             if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(
                         e.fault(),
-                        "the consensus key of " + String.join(", ", file.chainIds()) + ", " + file.path()
+                        "the consensus key of " + chainsOf(file.chainIds()) + ", " + file.path()
                                 + ", does not exist",
                         "raftkms softsign import priv_validator_key.json " + Text.shellWord(file.path())));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
@@ -150,7 +150,7 @@ public final class ConfiguredFiles {
             if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(
                         e.fault(),
-                        "this member's share of the key of " + String.join(", ", share.chainIds()) + ", " + share.path()
+                        "this member's share of the key of " + chainsOf(share.chainIds()) + ", " + share.path()
                                 + ", does not exist",
                         "raftkms softsign import --threshold T SHARE " + Text.shellWord(share.path())
                                 + ", with this member's own share or shard of Horcrux. If that is lost: raftkms softsign"
@@ -173,7 +173,7 @@ public final class ConfiguredFiles {
                 .toList();
         int holders =
                 (int) Math.max(1, voters.stream().filter(id -> !id.isWitness()).count());
-        String key = "key " + ConsensusAddress.of(file.publicKey()) + " of " + String.join(", ", settings.chainIds());
+        String key = "key " + ConsensusAddress.of(file.publicKey()) + " of " + chainsOf(settings.chainIds());
         if (holders < file.threshold()) {
             warnings.add(new Warning(
                     key + " needs " + file.threshold() + " shares to sign, but the cluster has only "
@@ -243,10 +243,18 @@ public final class ConfiguredFiles {
         }
     }
 
+    /** A provider need not name a chain: a definition finds its key by the public key. */
+    private static String chainsOf(List<String> chainIds) {
+        return chainIds.isEmpty() ? "a defined chain" : String.join(", ", chainIds);
+    }
+
     /** Checks that there is exactly one key for every validator node. */
     private void chooseKeys() {
         try (KeyRing ring = KeyRing.load(configuration.keys(), stores)) {
             for (ValidatorSettings validator : configuration.validators()) {
+                if (configuration.keysOf(validator.chainId()).isEmpty()) {
+                    continue; // The cluster defines the chain, and its key was pushed.
+                }
                 if (validator.key().isPresent()) {
                     ring.named(validator.chainId(), validator.key().get());
                 } else {

@@ -94,6 +94,11 @@ public final class ConfigurationOption {
         return valid(file, ConfigurationFile.read(file));
     }
 
+    /** The value of {@code -c}, for commands that also take the file of a relay. */
+    public Optional<Path> given() {
+        return Optional.ofNullable(given).map(environment::path);
+    }
+
     /** The keys that the configuration has in one kind of place. */
     public <T extends KeySettings> List<T> keys(Class<T> kind) {
         return configuration().keys().stream()

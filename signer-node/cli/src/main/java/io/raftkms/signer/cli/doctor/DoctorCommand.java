@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.doctor;
 
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
@@ -40,7 +42,8 @@ import picocli.CommandLine.Mixin;
             "Check this machine and a member's files, before its first start or while it runs. Changes nothing.",
             "Each line is PASS, WARN or FAIL, with what to do. Measures the disk (200 small writes) and the round trip"
                     + " to the other members, and names the `profile` that fits. Never connects to a validator node:"
-                    + " that would take its signer away for seconds."
+                    + " that would take its signer away for seconds.",
+            "With a relay.toml, check the relay: its files, whether each member accepts it, and its links."
         },
         exitCodeList = {
             ExitHelp.OK + "no FAIL",
@@ -73,6 +76,12 @@ public final class DoctorCommand extends BaseCommand {
         List<Finding> findings = new ArrayList<>();
         Configuration configuration;
         try {
+            Optional<RelayConfiguration> relay = RelayFiles.meantBy(config, environment);
+            if (relay.isPresent()) {
+                findings.addAll(RelayChecks.of(relay.get(), environment.clock()));
+                findings.add(new ClockCheck(SystemProgram::output).finding());
+                return new DoctorReport(findings, null);
+            }
             configuration = config.configuration();
         } catch (CommandException unusable) {
             add(findings, "configuration", unusable);

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.doctor;
 
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -320,7 +321,11 @@ final class FileChecks {
                     .warnings()
                     .forEach(warning ->
                             findings.add(Finding.warn("cluster", warning, "raftkms cluster status -c FILE")));
-            keys().map(key -> compare(key, status.keys())).forEach(findings::add);
+            // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
+            AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
+            keys().filter(key -> defined.chain(key.chainId()).isEmpty())
+                    .map(key -> compare(key, status.keys()))
+                    .forEach(findings::add);
             return findings;
         }
 

@@ -152,6 +152,33 @@ public final class CertificateAuthority {
         }
     }
 
+    /**
+     * Makes the key of a relay, with a self-signed certificate. The certificate never expires, because it grants nothing:
+     * the admission of its key does.
+     */
+    static Credential selfSignedRelay(String clusterId, String relay, SecureRandom random) {
+        try {
+            KeyPair pair = keyPair(random);
+            X500Name subject = name(clusterId, RelayIdentity.commonName(relay));
+            JcaX509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                    subject,
+                    new BigInteger(SERIAL_BITS, random).setBit(0),
+                    Date.from(Instant.EPOCH),
+                    date(LAST),
+                    subject,
+                    pair.getPublic());
+            builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+            builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+            builder.addExtension(
+                    Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth));
+            X509Certificate certificate = new JcaX509CertificateConverter()
+                    .getCertificate(builder.build(CertificateSignatures.contentSigner(pair.getPrivate(), random)));
+            return new Credential(certificate, pair.getPrivate());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalStateException("this Java runtime cannot make an ECDSA P-256 certificate", e);
+        }
+    }
+
     private X509Certificate certify(MemberId member, String host, PublicKey key, Duration validity) {
         try {
             JcaX509v3CertificateBuilder builder = builder(name(member.toString()), key, validity);

@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.home;
 
+import io.raftkms.consensus.tls.PinnedAuthorities;
+import io.raftkms.consensus.storage.DurableFiles;
+import java.nio.charset.StandardCharsets;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.cli.home.NewFiles.StagedDirectory;
@@ -44,16 +47,51 @@ public final class RelayHome {
     static void write(
             CertificateAuthority authority, String authorities, RelayPlan plan, SecureRandom random, Path home)
             throws IOException {
-        StringBuilder toml = new StringBuilder("# raftkms, relay " + plan.name() + ". docs/relay.md explains it.\n\n");
+        writeSettings(home, plan.name(), plan.members(), plan.nodes(), random);
+        writeTls(home, authorities, authority.issueRelay(plan.name(), plan.chains(), plan.validity()));
+    }
+
+    /**
+     * Writes the home of a relay that makes its own key, and learns its chains from the cluster.
+     *
+     * @param members peer ports
+     * @throws java.nio.file.FileAlreadyExistsException if the directory exists and is not empty
+     */
+    public static RelayIdentity writeWithOwnKey(
+            String name, List<SocketAddressText> members, PinnedAuthorities pinned, SecureRandom random, Path directory)
+            throws IOException {
+        Credential own = CertificateAuthority.selfSignedRelay(pinned.clusterId(), name, random);
+        try (StagedDirectory staged = new StagedDirectory(directory, random)) {
+            writeSettings(staged.path(), name, members, List.of(), random);
+            writeTls(staged.path(), pem(pinned), own);
+            staged.publish();
+        }
+        return RelayIdentity.of(own.certificate()).orElseThrow();
+    }
+
+    /** Makes an existing home trust exactly these authorities. */
+    public static void replaceAuthorities(Path home, PinnedAuthorities pinned) throws IOException {
+        DurableFiles.replace(home.resolve(RelayConfiguration.CA), pem(pinned).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    private static String pem(PinnedAuthorities pinned) {
+        return pinned.certificates().stream()
+                .map(authority -> new Credential(authority, null).certificatePem())
+                .collect(Collectors.joining());
+    }
+
+    private static void writeSettings(
+            Path home, String name, List<SocketAddressText> members, List<Node> nodes, SecureRandom random)
+            throws IOException {
+        StringBuilder toml = new StringBuilder("# raftkms, relay " + name + ". docs/relay.md explains it.\n\n");
         toml.append("[relay]\n# Peer ports of members. The relay learns of the others from these.\n")
-                .append(plan.members().stream()
+                .append(members.stream()
                         .map(member -> "\"" + member + "\"")
                         .collect(Collectors.joining(", ", "members = [", "]\n")));
-        plan.nodes().forEach(node -> NewConfiguration.appendValidator(toml, node.chainId(), node.address()));
+        nodes.forEach(node -> NewConfiguration.appendValidator(toml, node.chainId(), node.address()));
         NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));
         NewFiles.writeReadable(home.resolve(RelayConfiguration.FILE_NAME), toml.toString());
         HomeLayout.writeConnectionKey(home.resolve(HomeLayout.CONNECTION_KEY), random);
-        writeTls(home, authorities, authority.issueRelay(plan.name(), plan.chains(), plan.validity()));
     }
 
     /**

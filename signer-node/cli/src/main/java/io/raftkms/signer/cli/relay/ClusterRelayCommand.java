@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.relay;
 
+import io.raftkms.signer.cli.relay.AdmissionCommands.RelayInviteCommand;
+import io.raftkms.signer.cli.relay.AdmissionCommands.RelayAdmitCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayAddCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayRenewCommand;
@@ -9,7 +11,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkms cluster relay …}. */
 @Command(
         name = "relay",
-        description = "Make, renew and revoke relays, which run on the hosts of validator nodes.",
+        description = "Admit, renew and revoke relays, which run on the hosts of validator nodes.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {RelayAddCommand.class, RelayRenewCommand.class, RelayRevokeCommand.class})
+        subcommands = {RelayInviteCommand.class, RelayAdmitCommand.class, RelayAddCommand.class, RelayRenewCommand.class, RelayRevokeCommand.class})
 public final class ClusterRelayCommand extends CommandGroup {}

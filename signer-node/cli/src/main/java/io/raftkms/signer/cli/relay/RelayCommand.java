@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.relay;
 
+import java.util.concurrent.atomic.AtomicReference;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -34,8 +35,9 @@ import sun.misc.Signal;
         description = {
             "Run a relay on the host of a validator node, until it is told to stop (SIGTERM, SIGINT).",
             "It has no consensus key. It is the node's signer, and gets each signature from whichever member can"
-                    + " give it. `raftkms cluster relay add` makes its home."
+                    + " give it. `raftkms relay init` makes its home. SIGHUP reloads it."
         },
+        subcommands = RelayInitCommand.class,
         exitCodeList = {
             ExitHelp.OK + "shut down normally",
             ExitHelp.WRONG_USAGE,
@@ -71,11 +73,27 @@ public final class RelayCommand extends BaseCommand {
                 OwnProgram.runtime(),
                 configuration.file());
         Thread.setDefaultUncaughtExceptionHandler(new ProcessFailStop(err())::uncaught);
-        // A closed terminal, or a reload that was meant for a member, must not take the node's signer away.
-        Signal.handle(new Signal("HUP"), signal -> LOG.info("a relay does not reload; restart it instead"));
+        // Before the start: a closed terminal must not take the node's signer away.
+        AtomicReference<RelayProcess> running = new AtomicReference<>();
+        Signal.handle(new Signal("HUP"), signal -> reload(running.get()));
         RelayProcess relay =
                 RelayProcess.start(configuration, VersionCommand.number(), environment.clock(), environment.random());
+        running.set(relay);
         return StartCommand.runUntilStopped(relay::close);
+    }
+
+    /** The log says what the reload changed, or why it changed nothing. */
+    private static void reload(RelayProcess relay) {
+        try {
+            if (relay == null) {
+                throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the relay is starting");
+            }
+            LOG.info("reloaded; links that changed: {}", relay.reload().changed().size());
+        } catch (CommandException refused) {
+            refused.failures().forEach(failure -> LOG.error("{} {}", failure.code(), failure.detail()));
+        } catch (RuntimeException defect) {
+            LOG.error("the reload failed", defect);
+        }
     }
 
     private ConfigurationReading.OfRelay read() {
@@ -85,7 +103,7 @@ public final class RelayCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
                     file + " does not exist",
-                    "name the relay's file with -c FILE; `raftkms cluster relay add` makes the home of a relay");
+                    "name the relay's file with -c FILE; `raftkms relay init` or `raftkms cluster relay add` makes the home of a relay");
         }
         ConfigurationReading reading = ConfigurationFile.readRelay(file);
         if (reading instanceof ConfigurationReading.Invalid invalid) {

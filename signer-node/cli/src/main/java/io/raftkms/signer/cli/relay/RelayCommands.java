@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.relay;
 
+import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -26,6 +27,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,8 +80,9 @@ final class RelayCommands {
     @Command(
             name = "add",
             description = {
-                "Make the home of a relay. Run it on the machine with the CA key; the members need no change.",
-                "The relay's certificate lets it ask for signatures on its chains, and for nothing else."
+                "Make the home of a relay with a certificate from the CA. Run it on the machine with the CA key.",
+                "The relay's certificate lets it ask for signatures on its chains, and for nothing else.",
+                "`raftkms cluster relay invite` is the way without the CA key."
             },
             exitCodeList = {
                 ExitHelp.OK + "the home is complete",
@@ -132,7 +135,7 @@ final class RelayCommands {
                     .mapToObj(i -> new Node(chains.get(chains.size() == 1 ? 0 : i), validators.get(i)))
                     .toList();
             RelayPlan plan = new RelayPlan(
-                    relay, members.stream().map(this::peerPort).distinct().toList(), nodes, validity());
+                    relay, members.stream().map(member -> peerPort(this, member)).distinct().toList(), nodes, validity());
             Path home = environment.path(out);
             try {
                 RelayHome.write(CertificateCommand.openAuthority(environment, ca), plan, environment.random(), home);
@@ -143,14 +146,6 @@ final class RelayCommands {
                     new Result(relay, home.toString(), plan.chains()),
                     text -> NewClusterCommand.printRelayHome(text, plan, home));
             return ExitCode.OK.code();
-        }
-
-        private SocketAddressText peerPort(String member) {
-            return SocketAddressText.parse(member)
-                    .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
-                    .filter(address -> address.port() > 0)
-                    .orElseThrow(() ->
-                            usage("--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
         }
     }
 
@@ -210,8 +205,23 @@ final class RelayCommands {
         }
     }
 
+    static SocketAddressText peerPort(BaseCommand command, String member) {
+        return SocketAddressText.parse(member)
+                .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
+                .filter(address -> address.port() > 0)
+                .orElseThrow(() -> command.usage(
+                        "--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
+    }
+
+    /** Takes a SHA-256 fingerprint with or without colons, and returns it in lower-case hex. */
+    static String fingerprint(BaseCommand command, String option, String given) {
+        String hex = given.strip().replace(":", "").toLowerCase(Locale.ROOT);
+        command.require(hex.matches("[0-9a-f]{64}"), option + " is a SHA-256 fingerprint: 64 hex digits");
+        return hex;
+    }
+
     /** Takes the name also as {@code cluster status} shows it, {@code relay:NAME}. */
-    private static String nameOf(BaseCommand command, String given) {
+    static String nameOf(BaseCommand command, String given) {
         String prefix = RelayIdentity.commonName("");
         String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
         command.require(
@@ -228,7 +238,7 @@ final class RelayCommands {
             },
             exitCodeList = {
                 ExitHelp.OK + "revoked on this member, and on those that answer; the others follow when they are back",
-                ExitHelp.USAGE + "wrong options or arguments, or no member has heard a relay of this name",
+                ExitHelp.USAGE + "wrong options or arguments, or no relay of this name is admitted or was heard",
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the list of revoked relays cannot be written",
                 ExitHelp.NOT_RUNNING
@@ -255,11 +265,19 @@ final class RelayCommands {
                     .toList();
             // A mistyped name would leave the stolen certificate valid, and the operator reassured.
             require(
-                    unheard || heard.contains(relay),
+                    unheard || heard.contains(relay) || isAdmitted(connection, relay),
                     "no member has heard relay " + relay + " in the last minutes"
                             + (heard.isEmpty() ? "" : ", only " + String.join(", ", heard))
                             + "; if the name is right, add --unheard");
             return connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
+        }
+
+        private static boolean isAdmitted(MemberConnection connection, String relay) {
+            try {
+                return connection.get(AdminRoute.RELAYS).admits(relay);
+            } catch (CommandException olderMember) {
+                return false;
+            }
         }
 
         @Override

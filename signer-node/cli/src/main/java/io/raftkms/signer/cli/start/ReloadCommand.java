@@ -1,6 +1,19 @@
 package io.raftkms.signer.cli.start;
 
-import io.raftkms.signer.cli.connection.MemberCommand;
+import java.time.Duration;
+import picocli.CommandLine.Mixin;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.signer.cli.config.RelayFiles;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -13,7 +26,8 @@ import picocli.CommandLine.Command;
         name = "reload",
         description = {
             "Reload a running member's configuration, keys and TLS files, as SIGHUP does.",
-            "Everything is checked first; if anything is wrong, nothing changes. Unchanged links stay connected."
+            "Everything is checked first; if anything is wrong, nothing changes. Unchanged links stay connected.",
+            "With the relay.toml of a running relay, reload its [[validator]] tables and identity keys."
         },
         exitCodeList = {
             ExitHelp.OK + "reloaded, except for settings that are shown as needing a restart",
@@ -24,18 +38,50 @@ import picocli.CommandLine.Command;
             ExitHelp.TLS + "TLS material cannot be used: nothing has changed",
             ExitHelp.WRONG_PLACE + "the member is not running, or is starting or stopping"
         })
-public final class ReloadCommand extends MemberCommand<ReloadReport> {
+public final class ReloadCommand extends BaseCommand {
+    /** Links that end take their time. */
+    private static final Duration RELAY_LIMIT = Duration.ofSeconds(30);
+
+    @Mixin
+    private ConfigurationOption config;
+
+    @Mixin
+    private ResultOption result;
+
     ReloadCommand(Environment environment) {
         super(environment);
     }
 
     @Override
-    protected ReloadReport ask(MemberConnection connection) {
-        return connection.reload();
+    public Integer call() {
+        ReloadReport report =
+                RelayFiles.meantBy(config, environment).map(ReloadCommand::ofRelay).orElseGet(this::ofMember);
+        result.print(report, out -> print(report, out));
+        return ExitCode.OK.code();
     }
 
-    @Override
-    protected void print(ReloadReport report, PrintWriter out) {
+    private ReloadReport ofMember() {
+        try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+            return connection.reload();
+        }
+    }
+
+    private static ReloadReport ofRelay(RelayConfiguration relay) {
+        try (AdminClient client = new AdminClient(relay.socket())) {
+            return client.call(AdminRoute.RELOAD, new AdminRequest(), RELAY_LIMIT);
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.MEMBER_NOT_RUNNING) {
+                throw failed;
+            }
+            throw new CommandException(
+                    MessageCode.MEMBER_NOT_RUNNING,
+                    "no relay answers on " + relay.socket(),
+                    "If the relay is running, run this command as its user, or restart the relay. Otherwise start it: raftkms relay -c "
+                            + Text.shellWord(relay.file()));
+        }
+    }
+
+    private static void print(ReloadReport report, PrintWriter out) {
         if (report.changed().isEmpty()) {
             out.println("nothing has changed");
         }

@@ -7,6 +7,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
 import io.raftkms.signer.cli.Program;
+import io.raftkms.signer.cli.relay.RelayCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
@@ -59,6 +60,8 @@ class OddInputTest {
                     + " --out NEW",
             "cluster relay add node --ca CLUSTER/ca --member 127.0.0.1 --chain-id chain-1 --validator tcp://127.0.0.1:1"
                     + " --out NEW",
+            "cluster relay admit node --fingerprint " + "ab".repeat(32) + " -c HOME/raftkms.toml",
+            "cluster relay invite node -c HOME/raftkms.toml",
             "cluster relay renew node --ca CLUSTER/ca --chain-id chain-1 --out NEW",
             "cluster relay revoke node -c HOME/raftkms.toml",
             "softsign timing --samples 1",
@@ -82,6 +85,7 @@ class OddInputTest {
             "ledger init --height 5 -c HOME/raftkms.toml",
             "log inspect HOME/data",
             "relay -c NEW",
+            "relay init node --member 127.0.0.1:1 --ca-fingerprint " + "ab".repeat(32) + " --out NEW",
             "reload -c HOME/raftkms.toml",
             "softsign combine CLUSTER/key --out NEW",
             "softsign decrypt CLUSTER/key NEW --passphrase-file CLUSTER/key",
@@ -176,7 +180,7 @@ class OddInputTest {
     }
 
     private static void addLeaves(CommandLine command, Set<String> names) {
-        if (command.getSubcommands().isEmpty()) {
+        if (command.getSubcommands().isEmpty() || command.getCommand() instanceof RelayCommand) {
             names.add(command.getCommandSpec().qualifiedName().replaceFirst("raftkms ", ""));
         }
         command.getSubcommands().values().forEach(each -> addLeaves(each, names));

@@ -83,13 +83,18 @@ public final class AdminServer implements AutoCloseable {
     }
 
     /**
-     * The admin side of a relay: only {@code /healthz}, {@code /readyz} and {@code /metrics}.
+     * The admin side of a relay: {@code /healthz}, {@code /readyz} and {@code /metrics}, and its commands on the socket.
      *
      * @param notReady why a vote would not be signed; empty if it would be signed
      */
-    public static AdminServer ofRelay(Vertx vertx, Supplier<Optional<String>> notReady, Supplier<String> metrics) {
+    public static AdminServer ofRelay(
+            Vertx vertx, Supplier<Optional<String>> notReady, Supplier<String> metrics, RouteGroup commands) {
         Supplier<Router> routes = () -> AdminRoutes.health(vertx, notReady, metrics);
-        return new AdminServer(vertx, routes, routes);
+        return new AdminServer(vertx, routes, () -> {
+            Router router = routes.get();
+            commands.addTo(router);
+            return router;
+        });
     }
 
     /**

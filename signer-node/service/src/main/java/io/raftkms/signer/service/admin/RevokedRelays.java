@@ -9,12 +9,10 @@ import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.service.api.RevokeReport;
 import io.raftkms.signer.service.api.RevokeRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.calls.RelayNames;
 import io.raftkms.signer.service.status.ClusterView;
 import io.raftkms.signer.signing.peer.PeerService;
-import io.vertx.ext.web.Router;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -41,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * in {@code data/revoked-relays}, one name in each line. A member sends its list to every other one until that has
  * confirmed it, so a member that was away or is new has it within a second.
  */
-public final class RevokedRelays implements RouteGroup, PeerService<Set<String>, Boolean> {
+public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(RevokedRelays.class);
@@ -80,11 +78,6 @@ public final class RevokedRelays implements RouteGroup, PeerService<Set<String>,
 
     public Optional<String> warning() {
         return unreadable;
-    }
-
-    @Override
-    public void addTo(Router router) {
-        AdminRoutes.post(router, AdminRoute.REVOKE_RELAY, this::revoke);
     }
 
     CompletableFuture<RevokeReport> revoke(RevokeRequest request) {

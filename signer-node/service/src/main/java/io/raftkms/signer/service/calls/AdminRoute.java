@@ -2,6 +2,8 @@ package io.raftkms.signer.service.calls;
 
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.api.AdmitReport;
+import io.raftkms.signer.service.api.AdmitRequest;
 import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.api.CertificateReport;
 import io.raftkms.signer.service.api.ConfirmReport;
@@ -35,6 +37,7 @@ import io.raftkms.signer.service.api.ProcessReport;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.RelaysReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
@@ -205,6 +208,11 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<LoweringRequest, SharesReport> ACCEPT_LOWERING =
             command("/v1/shares/accept-lowering", LoweringRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
+    public static final AdminRoute<Void, RelaysReport> RELAYS = report("/v1/relays", RelaysReport.class, Served.SOCKET);
+
+    public static final AdminRoute<AdmitRequest, AdmitReport> ADMIT_RELAY =
+            command("/v1/relays/admit", AdmitRequest.class, AdmitReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<RevokeRequest, RevokeReport> REVOKE_RELAY =
             command("/v1/relays/revoke", RevokeRequest.class, RevokeReport.class, ForwardedBy.NOBODY);
 
@@ -253,6 +261,8 @@ public record AdminRoute<Q, R>(
             REFRESH_SHARES,
             REPAIR_SHARE,
             ACCEPT_LOWERING,
+            RELAYS,
+            ADMIT_RELAY,
             REVOKE_RELAY,
             DRILL_SITE,
             RELOAD);

@@ -17,6 +17,7 @@ import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.admin.MemberRoutes;
 import io.raftkms.signer.service.admin.PageRoutes;
 import io.raftkms.signer.service.admin.RecoveryCommands;
+import io.raftkms.signer.service.admin.RelayAdmissions;
 import io.raftkms.signer.service.admin.RouteGroup;
 import io.raftkms.signer.service.admin.ThresholdCommands;
 import io.raftkms.signer.service.admin.UpgradeCommands;
@@ -104,7 +105,8 @@ final class AdminSide {
                 new GroupCommands(member, view, cluster.shares().status()::whyNeeded),
                 new ThresholdCommands(cluster.shares()),
                 keyPush,
-                links.revoked(),
+                new RelayAdmissions(
+                        member, member.certificates(), cluster.definitions(), links.revoked(), links.blocking()),
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),
                 fileChains,

@@ -69,12 +69,13 @@ record LinkParts(
         cluster.calls().serve(PeerCalls.REVOKED_RELAYS, revoked);
         PeriodicCheck.start(
                 cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
+        RelayGrants grants = new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
         RelayedRequests relayed = new RelayedRequests(
-                signing.signatures(), revoked::whyBarred, key -> keys.find(key).isPresent(), events, System::nanoTime);
+                signing.signatures(), grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
         RelayCalls relays = new RelayCalls(
                 member,
                 leaderless,
-                revoked::whyBarred,
+                grants,
                 signing.shown()::keys,
                 health.candidacy()::hasNoReason,
                 startup.clock(),

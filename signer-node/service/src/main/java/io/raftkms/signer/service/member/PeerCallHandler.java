@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
@@ -71,6 +72,21 @@ final class PeerCallHandler implements PeerHandler {
     @Override
     public CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline) {
         return dispatcher.thenCompose(calls -> calls.answer(caller, request));
+    }
+
+    /** A relay that comes before the services exist connects again within a second. */
+    @Override
+    public boolean admitsRelay(RelayIdentity relay) {
+        if (!served.isDone()) {
+            return false;
+        }
+        boolean admitted = served.join().relays().admits(relay);
+        if (!admitted) {
+            refused(
+                    MessageCode.RELAY_NOT_ADMITTED,
+                    "A caller names itself relay " + relay.name() + ", but its key is not admitted under that name");
+        }
+        return admitted;
     }
 
     /** Passes a cancellation on, which {@code thenCompose} would not. */

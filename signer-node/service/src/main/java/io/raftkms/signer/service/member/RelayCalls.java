@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.member;
 
+import java.util.Set;
+import java.util.HashSet;
+import io.raftkms.signer.service.report.RelayChain;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
@@ -24,12 +28,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Answers the question that each relay asks once a second: who leads, who the members are, and which keys there are.
+ * Answers the question that each relay asks once a second: who leads, who the members are, and which keys and chains there are.
  * Keeps what the relays say about themselves for {@code cluster status}.
  */
 final class RelayCalls {
@@ -43,11 +46,11 @@ final class RelayCalls {
     private static final int MOST_BYTES = 256 * 1024;
 
     /** @param bytes length of the report as JSON */
-    private record Heard(RelayReport relay, int bytes, long atNanos) {}
+    private record Heard(RelayIdentity identity, RelayReport relay, int bytes, long atNanos) {}
 
     private final ClusterMember member;
     private final Duration leaderless;
-    private final Function<String, Optional<String>> barred;
+    private final RelayGrants grants;
     private final Supplier<List<KeyId>> shownKeys;
     private final BooleanSupplier mayLead;
     private final Clock clock;
@@ -56,42 +59,54 @@ final class RelayCalls {
     private final Map<List<Object>, Heard> heard = new LinkedHashMap<>();
 
     /**
-     * @param barred why the relay of a name may not ask for anything; empty if it may
      * @param shownKeys the keys of this member that validator nodes may see
      * @param mayLead whether nothing keeps this member from leading
      */
     RelayCalls(
             ClusterMember member,
             Duration leaderless,
-            Function<String, Optional<String>> barred,
+            RelayGrants grants,
             Supplier<List<KeyId>> shownKeys,
             BooleanSupplier mayLead,
             Clock clock,
             LongSupplier nanoTime) {
         this.member = member;
         this.leaderless = leaderless;
-        this.barred = barred;
+        this.grants = grants;
         this.shownKeys = shownKeys;
         this.mayLead = mayLead;
         this.clock = clock;
         this.nanoTime = nanoTime;
     }
 
+    /** Whether an operator has admitted the relay's key under its name. */
+    boolean admits(RelayIdentity relay) {
+        return grants.isAdmitted(relay);
+    }
+
     ToRelay answer(RelayCaller caller, byte[] report) {
         RelayIdentity relay = caller.identity();
         String self = member.self().name();
-        Optional<String> refusal = barred.apply(relay.name());
+        Optional<String> refusal = grants.whyBarred(relay);
         if (refusal.isPresent()) {
             return ToRelay.refusing(self, refusal.get());
         }
+        List<String> allowed = grants.chains(relay);
         try {
-            remember(caller, FromRelay.read(report, relay.chains()));
+            remember(caller, FromRelay.read(report, allowed), allowed);
         } catch (IllegalArgumentException unreadable) {
             return ToRelay.refusing(self, "the relay's report cannot be read");
         }
         GroupConfiguration group = member.group();
         Leadership leadership = member.leadership();
+        boolean caughtUp = member.caughtUp();
         LedgerState ledger = member.ledger();
+        List<RelayChain> chains = grants.definitions(relay).stream()
+                .map(chain -> RelayChain.of(chain, relay.name(), isActive(chain, ledger, caughtUp)))
+                .toList();
+        // An older relay does not read the chains. Without a key it does not dial.
+        Set<String> served = new HashSet<>(allowed);
+        chains.stream().filter(chain -> !chain.active()).forEach(chain -> served.remove(chain.id()));
         return new ToRelay(
                 self,
                 null,
@@ -105,12 +120,20 @@ final class RelayCalls {
                         .sorted()
                         .toList(),
                 shownKeys.get().stream()
-                        .filter(key -> relay.chains().contains(key.chainId()))
+                        .filter(key -> served.contains(key.chainId()))
                         .map(key -> RelayKey.of(key, ledger.key(key)))
-                        .toList());
+                        .toList(),
+                caughtUp ? chains : null);
     }
 
-    private synchronized void remember(RelayCaller caller, FromRelay said) {
+    /** Until the ledger is complete again, this member's records from before its start say which keys are enrolled. */
+    private boolean isActive(ChainDefinition chain, LedgerState ledger, boolean caughtUp) {
+        KeyId key = chain.key();
+        return !chain.removed()
+                && ledger.key(key).map(state -> !state.sealed()).orElseGet(() -> !caughtUp && member.hasRecorded(key));
+    }
+
+    private synchronized void remember(RelayCaller caller, FromRelay said, List<String> allowed) {
         RelayIdentity identity = caller.identity();
         List<String> warnings = new ArrayList<>(said.warnings());
         Duration left = Duration.between(clock.instant(), identity.until());
@@ -118,6 +141,12 @@ final class RelayCalls {
             warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
                     + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
                     + "; raftkms cluster relay renew makes a new one");
+        }
+        List<String> withheld = grants.withheld(identity);
+        if (!withheld.isEmpty()) {
+            warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others name" : " names")
+                    + " this relay, but its key is not admitted. On the relay's host, raftkms config check with its"
+                    + " relay.toml prints the command that admits the key");
         }
         RelayReport relay = new RelayReport(
                 identity.name(),
@@ -129,10 +158,11 @@ final class RelayCalls {
                 warnings,
                 said.instance(),
                 said.process(),
-                identity.chains(),
+                allowed,
                 null);
         heard.remove(relay.copy());
-        heard.put(relay.copy(), new Heard(relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
+        heard.values().removeIf(one -> one.relay().isSameProcess(relay) && one.relay().address().equals(relay.address()));
+        heard.put(relay.copy(), new Heard(identity, relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
         List<Heard> copies = heard.values().stream()
                 .filter(one -> one.relay().name().equals(relay.name()))
                 .toList();
@@ -148,7 +178,7 @@ final class RelayCalls {
         long now = nanoTime.getAsLong();
         heard.values()
                 .removeIf(one -> now - one.atNanos() > REMEMBERED.toNanos()
-                        || barred.apply(one.relay().name()).isPresent());
+                        || grants.whyBarred(one.identity()).isPresent());
         return heard.values().stream()
                 .map(one -> one.relay().after(TimeUnit.NANOSECONDS.toMillis(now - one.atNanos())))
                 .toList();

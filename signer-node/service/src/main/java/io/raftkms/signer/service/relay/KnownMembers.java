@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.relay;
 
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
@@ -48,7 +51,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
- * who leads, which keys there are, and who the members are now.
+ * who leads, which keys and chains there are, and who the members are now.
  *
  * <table>
  * <caption>The order in which members are asked for a signature</caption>
@@ -87,7 +90,10 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private final Map<LinkId, ConsensusPublicKey> keys = new HashMap<>();
 
     private Supplier<FromRelay> report;
-    private Runnable keysChanged;
+    private Runnable keysChanged = () -> {};
+    private Consumer<List<RelayChain>> chainsChanged;
+    private List<RelayChain> chains;
+    private List<ValidatorSettings> validators = List.of();
     private List<SocketAddressText> voters;
     private boolean closed;
 
@@ -115,11 +121,37 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
      *
      * @param own what the relay tells them
      * @param onKeyChange is called when {@link #publicKey} has another answer; must return at once
+     * @param known the defined chains that the relay knows already
+     * @param onChainChange is called with all defined chains when they have changed; must return at once
      */
-    synchronized void start(Supplier<FromRelay> own, Runnable onKeyChange) {
+    synchronized void start(
+            Supplier<FromRelay> own,
+            Runnable onKeyChange,
+            List<RelayChain> known,
+            Consumer<List<RelayChain>> onChainChange) {
+        chains = known;
+        chainsChanged = onChainChange;
         report = own;
         keysChanged = onKeyChange;
         connect();
+    }
+
+    /** Sets the nodes for which keys are learnt. A node that is gone, or names another key, loses its key. */
+    synchronized void serve(List<ValidatorSettings> nodes) {
+        Map<LinkId, Optional<String>> named = new HashMap<>();
+        nodes.forEach(node -> named.put(linkOf(node), node.key()));
+        boolean lost = keys.entrySet()
+                .removeIf(known -> !named.containsKey(known.getKey())
+                        || !isNamed(known.getValue(), named.get(known.getKey())));
+        validators = nodes;
+        learnKeys();
+        if (lost) {
+            keysChanged.run();
+        }
+    }
+
+    private static boolean isNamed(ConsensusPublicKey key, Optional<String> address) {
+        return address.isEmpty() || address.get().equals(ConsensusAddress.of(key).hex());
     }
 
     /** Members in relay.toml are always asked, so that an operator can point a relay to a cluster that it has lost. */
@@ -166,10 +198,14 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         }
         contact.trouble = trouble;
         contact.said = trouble.isEmpty() ? Optional.of(said) : Optional.empty();
+        contact.keys = contact.said.stream()
+                .flatMap(answer -> answer.keys().stream())
+                .collect(Collectors.groupingBy(RelayKey::chainId));
         contact.overtaken = false;
         if (trouble.isEmpty()) {
             contact.measured(tookNanos);
             learnKeys();
+            learnChains();
             learnMembers();
         }
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
@@ -184,7 +220,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
     /** A link keeps its key while no member names another one, so that a node can start while the cluster is away. */
     private void learnKeys() {
-        for (ValidatorSettings validator : configuration.validators()) {
+        boolean changed = false;
+        for (ValidatorSettings validator : validators) {
             List<RelayKey> fitting = fitting(validator);
             if (fitting.size() == 1) {
                 ConsensusPublicKey key = fitting.get(0).id().publicKey();
@@ -193,21 +230,39 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
                             "[{}] the validator's address is {}",
                             linkOf(validator),
                             ConsensusAddress.of(key).hex());
-                    keysChanged.run();
+                    changed = true;
                 }
             }
+        }
+        if (changed) {
+            keysChanged.run();
+        }
+    }
+
+    /**
+     * The leader's word counts. Without it, only what all members say that hear a leader: one that lags behind must not
+     * take a link away.
+     */
+    private void learnChains() {
+        List<ToRelay> informed = answering()
+                .map(contact -> contact.said.orElseThrow())
+                .filter(said -> said.hearsLeader() && said.chains() != null)
+                .toList();
+        if (informed.isEmpty() || informed.get(0).chains().equals(chains)) {
+            return;
+        }
+        ToRelay first = informed.get(0);
+        if (first.leads() || informed.stream().allMatch(said -> said.chains().equals(first.chains()))) {
+            chains = first.chains();
+            chainsChanged.accept(chains);
         }
     }
 
     /** The keys that a node may mean: the enrolled ones if there are any, else those of the first member that has some. */
     private List<RelayKey> fitting(ValidatorSettings validator) {
         List<List<RelayKey>> byMember = answering()
-                .map(contact -> contact.said.orElseThrow().keys().stream()
-                        .filter(key -> key.chainId().equals(validator.chainId()))
-                        .filter(key -> validator
-                                .key()
-                                .map(ConsensusAddress.of(key.id().publicKey()).hex()::equals)
-                                .orElse(true))
+                .map(contact -> contact.keysOn(validator.chainId()).stream()
+                        .filter(key -> isNamed(key.id().publicKey(), validator.key()))
                         .toList())
                 .filter(own -> !own.isEmpty())
                 .toList();
@@ -309,12 +364,18 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     synchronized List<String> warnings() {
         return Stream.concat(
                         unreachable().stream().map(one -> "no answer from the member at " + one),
-                        configuration.validators().stream()
-                                .flatMap(one -> whyNoKey(one).stream())
-                                .map(reason -> reason.sentence()
-                                        + (reason.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID)))
+                        validators.stream()
+                                .flatMap(one -> whyNoKey(one).map(why -> why.sentence() + advice(one, why)).stream()))
                 .distinct()
                 .toList();
+    }
+
+    /** For a defined chain there is nothing to change on the relay. */
+    private String advice(ValidatorSettings validator, Reason why) {
+        if (chains.stream().anyMatch(chain -> chain.id().equals(validator.chainId()))) {
+            return "";
+        }
+        return why.code() == ReasonCode.SEVERAL_KEYS ? CHOOSE_KEY : NEW_ID;
     }
 
     private List<String> unreachable() {
@@ -351,6 +412,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         private final Deque<Long> roundTrips = new ArrayDeque<>();
         private volatile Optional<ToRelay> said = Optional.empty();
         private Optional<String> trouble = Optional.empty();
+        private Map<String, List<RelayKey>> keys = Map.of();
         private boolean overtaken;
         private Future<?> next;
 
@@ -375,9 +437,11 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
         boolean has(KeyId key) {
             String hex = key.publicKey().hex();
-            return said.orElseThrow().keys().stream()
-                    .anyMatch(one -> one.chainId().equals(key.chainId())
-                            && one.publicKey().equals(hex));
+            return keysOn(key.chainId()).stream().anyMatch(one -> one.publicKey().equals(hex));
+        }
+
+        List<RelayKey> keysOn(String chainId) {
+            return keys.getOrDefault(chainId, List.of());
         }
 
         void measured(long nanos) {

@@ -1,5 +1,13 @@
 package io.raftkms.signer.service.relay;
 
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.service.admin.RelayRoutes;
+import io.raftkms.signer.service.api.RelayState;
+import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.report.RelayChain;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
@@ -13,7 +21,6 @@ import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
 import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.admin.AdminServer;
 import io.raftkms.signer.service.metrics.LinkMetrics;
 import io.raftkms.signer.service.metrics.MetricFamily;
@@ -29,8 +36,7 @@ import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.leader.RelaySignatureService;
 import io.raftkms.signer.signing.link.DecisionLog;
 import io.raftkms.signer.signing.link.LeaderWatch;
-import io.raftkms.signer.signing.link.LinkMode;
-import io.raftkms.signer.signing.link.LinkSettings;
+import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.link.LinkTimings;
 import io.raftkms.signer.signing.link.ValidatorLinks;
 import io.raftkms.signer.signing.link.ValidatorLinks.LinkCollaborators;
@@ -44,7 +50,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.stream.Collectors;
@@ -61,6 +69,8 @@ public final class RelayProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
     /** Linux has the name here. Asking Java for it can wait for a name server. */
     private static final Path HOST_NAME = Path.of("/proc/sys/kernel/hostname");
+    /** Members drop a report that is too long, and one cause can give a warning for each of 200 chains. */
+    private static final int MOST_WARNINGS = 20;
 
     /** One thread, for timers and for the replies of members; no task on it may wait. */
     private final ScheduledExecutorService timer = DaemonThreads.timer("relay");
@@ -69,39 +79,37 @@ public final class RelayProcess implements AutoCloseable {
     private final MetricRegistry metrics = new MetricRegistry();
     private final LinkMetrics linkMetrics = LinkMetrics.ofRelay(metrics);
     private final Counter secondAsks = metrics.counter(MetricFamily.RELAY_SECOND_ASKS.series());
+    private final RelayConfiguration configuration;
+    private final RelayTls tls;
+    private final Clock clock;
+    private final List<RelayChain> chainsAtStart;
     private final KnownMembers members;
     private final ValidatorLinks links;
+    private final RelayLinks nodes;
     private final RelayReadiness readiness;
     private final AlwaysThere watch = new AlwaysThere();
     private Optional<Vertx> http = Optional.empty();
+    private Optional<AdminServer> admin = Optional.empty();
     private int httpPort;
     /** No other process has this host name and this HTTP port, so they tell the copies of a relay apart. */
     private volatile String instance = "";
 
     /**
-     * Starts a relay and returns at once, also if no member answers yet.
+     * Starts a relay and returns at once, also if no member answers yet. It serves the chains that it can, and reports
+     * the others.
      *
      * @param version of the program, for reports
      * @throws MemberFaultException if its TLS material cannot be used
-     * @throws KeyFaultException if a key of its links, or the key of its certificate, cannot be used
-     * @throws CommandException if its certificate lacks a chain, or the HTTP port cannot be opened
+     * @throws KeyFaultException if the key of its certificate cannot be used
+     * @throws CommandException if the HTTP port cannot be opened, or if it has only the chains of its file and can
+     *     serve none of them
      */
     public static RelayProcess start(RelayConfiguration configuration, String version, Clock clock, SecureRandom random)
             throws MemberFaultException, KeyFaultException {
-        SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
-        secrets.requirePrivate(configuration.tls().key());
-        // The failed call names the cause, too, and is logged only once.
-        RelayTls tls = RelayTls.load(configuration.tls(), clock, (fault, detail) -> LOG.debug(detail));
-        List<LinkSettings> plan = new ArrayList<>();
-        for (ValidatorSettings validator : configuration.validators()) {
-            requireChain(tls.identity(), validator.chainId(), configuration);
-            // Whether raw bytes are signed on a chain is for the leader to say.
-            plan.add(validator.link(new IdentityKeyFile(secrets), LinkMode.ALL, true));
-        }
-        RelayProcess relay = new RelayProcess(configuration, tls, plan, clock, random);
+        RelayProcess relay = new RelayProcess(configuration, loadTls(configuration, clock), clock, random);
         try {
-            relay.listen(configuration, tls.identity(), clock);
-            relay.connect(version, random.nextInt(), clock);
+            relay.listen();
+            relay.connect(version, random.nextInt());
         } catch (RuntimeException failed) {
             relay.close();
             throw failed;
@@ -109,31 +117,50 @@ public final class RelayProcess implements AutoCloseable {
         return relay;
     }
 
-    private static void requireChain(RelayIdentity identity, String chainId, RelayConfiguration configuration) {
-        if (!identity.chains().contains(chainId)) {
-            throw new CommandException(
-                    MessageCode.TLS_MISMATCH,
-                    configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
-                            + ", but a [[validator]] has chain " + chainId,
-                    "correct its chain_id, or issue a certificate for all of the relay's chains, in the directory that holds the cluster's ca directory: raftkms cluster relay"
-                            + " renew " + identity.name() + " --ca ca --out renewed"
-                            + configuration.validators().stream()
-                                    .map(validator -> " --chain-id " + validator.chainId())
-                                    .distinct()
-                                    .collect(Collectors.joining()));
-        }
+    /** Reads and checks a relay's TLS files, as a start does. */
+    public static RelayTls loadTls(RelayConfiguration configuration, Clock clock)
+            throws MemberFaultException, KeyFaultException {
+        new SecretFile(ProcessGroups.ofThisProcess())
+                .requirePrivate(configuration.tls().key());
+        // The failed call names the cause, too, and is logged only once.
+        return RelayTls.load(configuration.tls(), clock, (fault, detail) -> LOG.debug(detail));
     }
 
-    private RelayProcess(
-            RelayConfiguration configuration, RelayTls tls, List<LinkSettings> plan, Clock clock, SecureRandom random) {
+    /** The peer ports that a start would ask: those that the relay knew last, else those in its file. */
+    public static List<SocketAddressText> membersAtStart(RelayConfiguration configuration) {
+        return savedMembers(configuration, Runnable::run).read().orElse(configuration.members());
+    }
+
+    private static SavedMembers savedMembers(RelayConfiguration configuration, Executor writing) {
+        return new SavedMembers(configuration.home().resolve("members.json"), writing);
+    }
+
+    /** The failure for a {@code [[validator]]} whose chain is not in the certificate that the CA has issued. */
+    public static Failure lacksChain(RelayIdentity identity, String chainId, RelayConfiguration configuration) {
+        return Failure.of(
+                MessageCode.TLS_MISMATCH,
+                configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
+                        + ", but a [[validator]] has chain " + chainId,
+                "correct its chain_id, or issue a certificate for all of the relay's chains, in the directory that holds the cluster's ca directory: raftkms cluster relay"
+                        + " renew " + identity.name() + " --ca ca --out renewed"
+                        + configuration.validators().stream()
+                                .map(validator -> " --chain-id " + validator.chainId())
+                                .distinct()
+                                .collect(Collectors.joining()));
+    }
+
+    private RelayProcess(RelayConfiguration configuration, RelayTls tls, Clock clock, SecureRandom random) {
+        this.configuration = configuration;
+        this.tls = tls;
+        this.clock = clock;
         members = new KnownMembers(
                 configuration,
-                new SavedMembers(configuration.home().resolve("members.json"), files),
+                savedMembers(configuration, files),
                 address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, timer, timer),
                 timer,
                 System::nanoTime);
         links = new ValidatorLinks(
-                plan,
+                List.of(),
                 new LinkCollaborators(
                         LinkTimings.standard(HoldLimits.HOLD),
                         new RelaySignatureService(members, timer, System::nanoTime, secondAsks::inc, () -> instance),
@@ -145,18 +172,102 @@ public final class RelayProcess implements AutoCloseable {
                         chain -> false),
                 random,
                 new Silence());
-        readiness = new RelayReadiness(configuration.validators(), members, links::status);
+        chainsAtStart = SavedChains.of(configuration).read();
+        IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
+        nodes = new RelayLinks(configuration, chainsAtStart, tls.identity(), identityKeys, links, members::serve);
+        readiness = new RelayReadiness(nodes::plan, members, links::status);
     }
 
-    private void connect(String version, int process, Clock clock) {
-        links.start();
+    private void connect(String version, int process) {
+        requireSomethingToServe(nodes.start());
         members.start(
-                () -> new FromRelay(
-                        version, LinkFacts.of(links.status(), clock.instant()), members.warnings(), instance, process),
-                watch::keysChanged);
+                () -> new FromRelay(version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process),
+                watch::keysChanged,
+                chainsAtStart,
+                chains -> files.execute(() -> {
+                    nodes.follow(chains);
+                    SavedChains.of(configuration).write(chains);
+                }));
     }
 
-    private void listen(RelayConfiguration configuration, RelayIdentity identity, Clock clock) {
+    /** A relay that follows the cluster may get its first chain at any time. Any other would run for nothing. */
+    private void requireSomethingToServe(List<Failure> keyFaults) {
+        RelayNodes plan = nodes.plan();
+        if (tls.identity().selfSigned() || !chainsAtStart.isEmpty() || !plan.nodes().isEmpty()) {
+            return;
+        }
+        List<Failure> failures = new ArrayList<>(plan.mistakes());
+        plan.unserved().keySet().stream()
+                .filter(chain -> !tls.identity().chains().contains(chain))
+                .forEach(chain -> failures.add(lacksChain(tls.identity(), chain, configuration)));
+        failures.addAll(keyFaults);
+        if (!failures.isEmpty()) {
+            throw new CommandException(failures);
+        }
+    }
+
+    /** What only the relay can know, one sentence each. */
+    private List<String> warnings() {
+        List<String> all = new ArrayList<>(nodes.plan().problems());
+        all.addAll(members.warnings());
+        links.status().stream()
+                .filter(link -> link.state() == LinkState.DIALING && link.lastError().isPresent())
+                .forEach(link -> RelayNodes.hiddenByUnit(link.address()).ifPresent(all::add));
+        if (all.size() <= MOST_WARNINGS) {
+            return all;
+        }
+        List<String> first = new ArrayList<>(all.subList(0, MOST_WARNINGS));
+        first.add((all.size() - MOST_WARNINGS) + " more warnings are not shown");
+        return first;
+    }
+
+    private RelayState state() {
+        return new RelayState(
+                readiness.whyNotReady().map(Reason::toString).orElse(null),
+                links.status().stream()
+                        .map(link -> link.id() + ": " + link.state().name().toLowerCase(Locale.ROOT))
+                        .toList(),
+                warnings());
+    }
+
+    /**
+     * Applies the changed {@code [[validator]]} tables and identity keys. Blocks until the links that changed have ended.
+     *
+     * @throws CommandException with every reason why the files cannot be used; nothing has changed then, so a mistake
+     *     never ends a link that signs
+     */
+    public ReloadReport reload() {
+        ConfigurationReading reading = ConfigurationFile.readRelay(configuration.file());
+        List<Problem> problems = reading instanceof ConfigurationReading.Invalid invalid
+                ? invalid.problems()
+                : ((ConfigurationReading.OfRelay) reading).configuration().mistakes();
+        if (!problems.isEmpty()) {
+            throw new CommandException(Problem.failures(configuration.file(), problems));
+        }
+        RelayConfiguration next = ((ConfigurationReading.OfRelay) reading).configuration();
+        List<String> needsRestart = new ArrayList<>();
+        if (!next.members().equals(configuration.members()) || !next.http().equals(configuration.http())) {
+            needsRestart.add("[relay]");
+        }
+        if (!next.log().equals(configuration.log())) {
+            needsRestart.add("[log]");
+        }
+        try {
+            if (!loadTls(next, clock).sameAs(tls)) {
+                needsRestart.add("the files in tls/");
+            }
+        } catch (MemberFaultException e) {
+            throw new CommandException(e.fault(), e.getMessage(), e);
+        } catch (KeyFaultException e) {
+            throw new CommandException(List.of(e.failure()));
+        }
+        List<String> changed = nodes.reload(next);
+        needsRestart.forEach(setting -> LOG.warn("a change of {} needs a restart", setting));
+        return new ReloadReport(changed, needsRestart);
+    }
+
+    private void listen() {
+        RelayIdentity identity = tls.identity();
         metrics.gauge(
                 MetricFamily.RELAY_READY.series(), () -> readiness.whyNotReady().isEmpty() ? 1 : 0);
         metrics.gauge(
@@ -174,14 +285,28 @@ public final class RelayProcess implements AutoCloseable {
                 MetricFamily.RELAY_CERTIFICATE_LEFT.series(),
                 () -> Duration.between(clock.instant(), identity.until()).toSeconds());
         http = Optional.of(AdminServer.vertx());
-        httpPort = AdminServer.ofRelay(http.get(), () -> readiness.whyNotReady().map(Reason::toString), metrics::text)
-                .listenHttp(configuration.http(), configuration.isHttpChosen(), "http in [relay]");
+        AdminServer server = AdminServer.ofRelay(
+                http.get(),
+                () -> readiness.whyNotReady().map(Reason::toString),
+                metrics::text,
+                new RelayRoutes(this::state, this::reload, files));
+        admin = Optional.of(server);
+        httpPort = server.listenHttp(configuration.http(), configuration.isHttpChosen(), "http in [relay]");
+        try {
+            server.listenSocket(configuration.socket());
+        } catch (CommandException e) {
+            // The home may be read-only, or another copy may run from it.
+            LOG.warn("raftkms reload and doctor cannot reach this relay, but SIGHUP reloads it: {}", e.getMessage());
+        }
         instance = hostName() + ":" + httpPort;
         LOG.info(
                 "relay {} runs as instance {}; health and metrics: http://{}/readyz",
                 identity.name(),
                 instance,
                 new SocketAddressText(configuration.http().host(), httpPort));
+        if (identity.selfSigned()) {
+            LOG.info("if the members refuse this relay, admit it on a member: {}", identity.admittingCommand());
+        }
     }
 
     /** The port of {@code /readyz} and {@code /metrics}. */
@@ -202,6 +327,7 @@ public final class RelayProcess implements AutoCloseable {
     public void close() {
         links.close();
         members.close();
+        admin.ifPresent(AdminServer::close);
         http.ifPresent(Vertx::close);
         timer.shutdownNow();
         files.shutdown();

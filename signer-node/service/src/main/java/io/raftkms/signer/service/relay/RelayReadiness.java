@@ -18,6 +18,7 @@ import java.util.function.Supplier;
  * applies to a link is the reason of its chain.
  *
  * <pre>
+ * it is not dialled, but should be     see {@link RelayNodes}
  * its node asks for another chain      one refusal is enough: a node that is refused its public key exits
  * the members' key does not sign       missing, one of several, not enrolled, paused or sealed
  * its last two votes were not signed   the reason of the latest
@@ -27,27 +28,30 @@ final class RelayReadiness {
     /** A prevote and a precommit: a whole height is lost. */
     private static final int LOST = 2;
 
-    private final List<ValidatorSettings> validators;
+    private final Supplier<RelayNodes> plans;
     private final KnownMembers members;
     private final Supplier<List<LinkStatus>> links;
 
-    RelayReadiness(List<ValidatorSettings> validators, KnownMembers members, Supplier<List<LinkStatus>> links) {
-        this.validators = validators;
+    RelayReadiness(Supplier<RelayNodes> plans, KnownMembers members, Supplier<List<LinkStatus>> links) {
+        this.plans = plans;
         this.members = members;
         this.links = links;
     }
 
     /** The first reason that applies to the cluster or to any chain; empty if every vote would be signed. */
     Optional<Reason> whyNotReady() {
-        return members.whyNoCluster().or(() -> chains().values().stream().findFirst());
+        return members.whyNoCluster()
+                .or(() -> chains().values().stream().findFirst())
+                .or(() -> plans.get().problems().stream().findFirst().map(RelayNodes::because));
     }
 
     /** The chains that would not be signed for a reason of their own, in the order of the configuration. */
     Map<String, Reason> chains() {
         Map<LinkId, Failure> failures = new HashMap<>();
         links.get().forEach(link -> link.answers().last().ifPresent(last -> failures.put(link.id(), last)));
-        Map<String, Reason> chains = new LinkedHashMap<>();
-        for (ValidatorSettings validator : validators) {
+        RelayNodes plan = plans.get();
+        Map<String, Reason> chains = new LinkedHashMap<>(plan.unserved());
+        for (ValidatorSettings validator : plan.nodes()) {
             LinkId link = KnownMembers.linkOf(validator);
             Optional<Failure> last = Optional.ofNullable(failures.get(link));
             last.map(Failure::why)

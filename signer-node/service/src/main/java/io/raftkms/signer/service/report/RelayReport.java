@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param certificateUntil when its certificate expires, RFC 3339
  * @param instance its host name and HTTP port, as it states them; null if it or the member runs an older release
  * @param process see {@link FromRelay}
- * @param chains those that its certificate names. An older member passes on only the chains of its links
+ * @param chains those for which it may ask. An older member passes on only the chains of its links
  * @param title its name where it stands beside members: {@code relay:NAME}, and {@code relay:NAME@WHERE} in a report
  *     with several copies of it
  */
@@ -103,6 +103,7 @@ public record RelayReport(
     /** One report for each copy, each with a title of its own. */
     static List<RelayReport> distinct(List<RelayReport> reports) {
         Collection<RelayReport> all = reports.stream()
+                .filter(one -> reports.stream().noneMatch(one::isOutdatedBy))
                 .map(one -> one.atOneAddress(reports))
                 .collect(Collectors.toMap(
                         RelayReport::copy,
@@ -118,6 +119,19 @@ public record RelayReport(
                         .thenComparing(RelayReport::address)
                         .thenComparing(RelayReport::title))
                 .toList();
+    }
+
+    /** A running relay gains and loses links, and members hear of that at different times. */
+    private boolean isOutdatedBy(RelayReport other) {
+        return isSameProcess(other) && other.heardMs < heardMs && !other.nodes().equals(nodes());
+    }
+
+    /** Whether both reports come from one run of one copy. */
+    public boolean isSameProcess(RelayReport other) {
+        return process != null
+                && process.equals(other.process)
+                && name.equals(other.name)
+                && Objects.equals(instance, other.instance);
     }
 
     /** A host with several addresses can call each member from another one. */

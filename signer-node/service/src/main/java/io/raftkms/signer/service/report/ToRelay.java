@@ -14,6 +14,8 @@ import java.util.List;
  * @param membership index of the log entry that {@code voters} comes from; -1 for the tables in raftkms.toml
  * @param voters peer ports of those that can sign, as {@code host:port}: no witnesses
  * @param keys those that the member has on the relay's chains, and may show to a validator node
+ * @param chains the defined chains that the relay has to follow; null from an older release, and from a member that is
+ *     starting
  */
 public record ToRelay(
         String member,
@@ -23,10 +25,11 @@ public record ToRelay(
         boolean mayLead,
         long membership,
         List<String> voters,
-        List<RelayKey> keys) {
+        List<RelayKey> keys,
+        List<RelayChain> chains) {
 
     public static ToRelay refusing(String member, String why) {
-        return new ToRelay(member, why, false, false, false, -1, List.of(), List.of());
+        return new ToRelay(member, why, false, false, false, -1, List.of(), List.of(), null);
     }
 
     /** @throws IllegalArgumentException if the bytes are no such answer */
@@ -45,6 +48,9 @@ public record ToRelay(
             throw new IllegalArgumentException("the member's answer is incomplete");
         }
         said.keys.forEach(RelayKey::id);
+        if (said.chains != null) {
+            RelayChain.requireValid(said.chains);
+        }
         return said;
     }
 }

@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.member;
 
+import java.nio.file.Path;
+import io.raftkms.consensus.storage.DataDirectory;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.rule.KeyId;
@@ -35,7 +38,9 @@ class RelayCallsTest {
     private final RelayCalls calls = new RelayCalls(
             new FakeMember(),
             Duration.ofSeconds(1),
-            name -> Optional.of("revoked").filter(text -> revoked.contains(name)),
+            new RelayGrants(
+                    name -> Optional.of("revoked").filter(text -> revoked.contains(name)),
+                    AcceptedDefinitions.read(new DataDirectory(Path.of("no-such-directory")))),
             () -> List.of(ALLOWED, new KeyId("chain-2", ALLOWED.publicKey())),
             () -> true,
             Clock.fixed(NOW, ZoneOffset.UTC),
@@ -92,7 +97,7 @@ class RelayCallsTest {
                 0.1,
                 new MemberFacts.Answers(null, 0, 2, 5L, true, why));
         RelayIdentity identity =
-                new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)));
+                new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false);
 
         calls.answer(
                 new RelayCaller(identity, "10.0.0.5"),
@@ -107,7 +112,7 @@ class RelayCallsTest {
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {
-        RelayIdentity identity = new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)));
+        RelayIdentity identity = new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
                 new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.relay;
 
+import io.raftkms.signer.service.report.RelayChain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.peer.RelayChannel;
@@ -45,6 +46,7 @@ class KnownMembersTest {
     private final ManualScheduler timer = new ManualScheduler();
     private final AtomicLong now = new AtomicLong();
     private final Map<String, Channel> channels = new TreeMap<>();
+    private final List<List<RelayChain>> learnt = new ArrayList<>();
     private RelayConfiguration configuration;
     private KnownMembers members;
 
@@ -97,7 +99,7 @@ class KnownMembersTest {
         }
         assertThat(order()).startsWith("a", "b");
 
-        answer("a", 1, new ToRelay("a", null, false, true, false, 1, THREE, List.of(KEY)));
+        answer("a", 1, new ToRelay("a", null, false, true, false, 1, THREE, List.of(KEY), null));
         assertThat(order()).startsWith("b", "a");
     }
 
@@ -170,8 +172,38 @@ class KnownMembersTest {
         assertThat(members.warnings()).singleElement().asString().contains("relay.toml", "cluster relay renew");
     }
 
+    @Test
+    void takesItsChainsFromTheLeaderOrElseFromAllMembersThatAnswer() throws IOException {
+        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true));
+        start("", "a:1", "b:1", "c:1");
+        answer("a", 1, withChains(true, one));
+        answer("b", 1, withChains(false, List.of()));
+        answer("c", 1, withChains(false, null));
+        assertThat(learnt).containsExactly(one);
+
+        answer("a", 1, withChains(false, one));
+        answer("b", 1, withChains(false, List.of()));
+        assertThat(learnt).containsExactly(one);
+
+        answer("a", 1, withChains(false, List.of()));
+        assertThat(learnt).containsExactly(one, List.of());
+    }
+
+    @Test
+    void refusesAnAnswerWithAPortThatIsNone() throws IOException {
+        start("", "a:1");
+        answer("a", 1, withChains(true, List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true))));
+
+        assertThat(learnt).isEmpty();
+        assertThat(members.answeringCount()).isZero();
+    }
+
+    private static ToRelay withChains(boolean leads, List<RelayChain> chains) {
+        return new ToRelay("any", null, leads, true, true, 1, THREE, List.of(KEY), chains);
+    }
+
     private Optional<String> notReady() {
-        return new RelayReadiness(configuration.validators(), members, List::of)
+        return new RelayReadiness(() -> new RelayNodes(configuration.validators(), Map.of(), List.of()), members, List::of)
                 .whyNotReady()
                 .map(Reason::toString);
     }
@@ -188,12 +220,13 @@ class KnownMembersTest {
                 address -> channels.compute(address.host(), (host, before) -> new Channel(host)),
                 timer,
                 now::get);
-        members.start(() -> new FromRelay("1", List.of(), List.of()), () -> {});
+        members.serve(configuration.validators());
+        members.start(() -> new FromRelay("1", List.of(), List.of()), () -> {}, List.of(), learnt::add);
         timer.tick();
     }
 
     private static ToRelay said(boolean leads, long membership, List<String> voters, RelayKey... keys) {
-        return new ToRelay("any", null, leads, true, true, membership, voters, List.of(keys));
+        return new ToRelay("any", null, leads, true, true, membership, voters, List.of(keys), null);
     }
 
     /** Lets a member answer its next question, so many milliseconds after it. */

@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -35,33 +34,32 @@ import java.util.function.Predicate;
  * <pre>
  * request                                        answer
  * not well-formed                                none
- * the relay is revoked                           refused by this member
- * its certificate does not name the chain        refused by this member
+ * the relay is revoked, or not admitted          refused by this member
+ * it may not ask for the chain                   refused by this member
  * this member does not have the key on the chain refused by this member; another one may have it
  * any other                                      that of {@link ClusterSignatureService}
  * </pre>
  */
 public final class RelayedRequests {
     private final SignatureService signatures;
-    private final Function<String, Optional<String>> barred;
+    private final RelayRights rights;
     private final Predicate<KeyId> hasKey;
     private final List<LinkEvents> events;
     private final LongSupplier nanoTime;
 
     /**
-     * @param barred why the relay of a name may not ask for anything; empty if it may
      * @param hasKey whether this member's configuration has a key on a chain
      * @param events each receives what became of every request
      * @param nanoTime the monotonic clock of the signature service
      */
     public RelayedRequests(
             SignatureService signatures,
-            Function<String, Optional<String>> barred,
+            RelayRights rights,
             Predicate<KeyId> hasKey,
             List<LinkEvents> events,
             LongSupplier nanoTime) {
         this.signatures = signatures;
-        this.barred = barred;
+        this.rights = rights;
         this.hasKey = hasKey;
         this.events = List.copyOf(events);
         this.nanoTime = nanoTime;
@@ -83,9 +81,7 @@ public final class RelayedRequests {
             return reply(
                     new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the request is not valid: " + e.getMessage())));
         }
-        Optional<Reason> refusal = barred.apply(relay.name())
-                .map(ReasonCode.RELAY_REVOKED::because)
-                .or(() -> whyNotFor(relay, request.key()));
+        Optional<Reason> refusal = whyBarred(relay).or(() -> whyNotFor(relay, request.key()));
         if (refusal.isPresent()) {
             return reply(Refused.byMember(refusal.get()));
         }
@@ -97,6 +93,9 @@ public final class RelayedRequests {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
         signatures
                 .sign(link.validator(), connection, request.key().publicKey(), request.request(), receivedNanos)
+                // A request can be held for seconds, and the relay may have been revoked meanwhile.
+                .thenApply(result ->
+                        whyBarred(relay).<SignatureResult>map(Refused::byMember).orElse(result))
                 .thenAccept(result -> {
                     Duration took = Duration.ofNanos(nanoTime.getAsLong() - receivedNanos);
                     if (result instanceof Signed signed) {
@@ -108,9 +107,21 @@ public final class RelayedRequests {
         return reply;
     }
 
+    private Optional<Reason> whyBarred(RelayIdentity relay) {
+        return rights.whyBarred(relay).map(ReasonCode.RELAY_REVOKED::because);
+    }
+
+    /** Why a relay that is not barred may not ask for a chain. */
+    public static Reason notAllowed(RelayIdentity relay, String chainId) {
+        return relay.selfSigned()
+                ? ReasonCode.RELAY_REVOKED.because(
+                        "the cluster has no definition of chain " + chainId + " that names relay " + relay.name())
+                : ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), chainId);
+    }
+
     private Optional<Reason> whyNotFor(RelayIdentity relay, KeyId key) {
-        if (!relay.chains().contains(key.chainId())) {
-            return Optional.of(ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), key.chainId()));
+        if (!rights.mayAsk(relay, key.chainId())) {
+            return Optional.of(notAllowed(relay, key.chainId()));
         }
         return hasKey.test(key)
                 ? Optional.empty()

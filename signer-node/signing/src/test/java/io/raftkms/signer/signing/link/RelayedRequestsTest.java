@@ -31,7 +31,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** What a member does with the request of a relay before the cluster sees it, and what it reports afterwards. */
-class RelayedRequestsTest implements SignatureService, LinkEvents {
+class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
     private static final ConsensusPublicKey KEY = ConsensusPublicKey.ofHex("11".repeat(32));
     private static final Signed SIGNED =
             new Signed(ByteString.copyFromUtf8("signature"), Requests.TIME, Optional.empty());
@@ -39,9 +39,10 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
     private final CompletableFuture<SignatureResult> decision = new CompletableFuture<>();
     private final List<String> told = new ArrayList<>();
     private final List<LinkId> links = new ArrayList<>();
+    private String revoked = "stolen";
     private final RelayedRequests requests = new RelayedRequests(
             this,
-            name -> Optional.of("relay stolen is revoked").filter(text -> name.equals("stolen")),
+            this,
             new KeyId(CHAIN, KEY)::equals,
             List.of(this),
             () -> 0);
@@ -53,6 +54,26 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
 
         assertThat(ForwardCodec.decodeResult(reply.get())).isEqualTo(SIGNED);
         assertThat(told).containsExactly("asked by relay:node on 7, 1000 ms ago", "released", "SIGNED after 1000 ms");
+    }
+
+    @Override
+    public Optional<String> whyBarred(RelayIdentity relay) {
+        return Optional.of("relay " + revoked + " is revoked").filter(text -> relay.name().equals(revoked));
+    }
+
+    @Override
+    public boolean mayAsk(RelayIdentity relay, String chainId) {
+        return relay.chains().contains(chainId);
+    }
+
+    @Test
+    void relayThatIsRevokedWhileItsRequestIsHeldGetsNoSignature() throws Exception {
+        CompletableFuture<byte[]> reply = ask("node", CHAIN, KEY);
+        revoked = "node";
+        decision.complete(SIGNED);
+
+        assertThat(ForwardCodec.decodeResult(reply.get())).isInstanceOf(SignatureResult.Refused.class);
+        assertThat(told).doesNotContain("released");
     }
 
     @Test
@@ -98,7 +119,7 @@ class RelayedRequestsTest implements SignatureService, LinkEvents {
     }
 
     private static RelayCaller relay(String name, String chain) {
-        return new RelayCaller(new RelayIdentity(name, List.of(chain), Instant.MAX), "10.0.0.5");
+        return new RelayCaller(new RelayIdentity(name, List.of(chain), Instant.MAX, "", false), "10.0.0.5");
     }
 
     @Override

@@ -1,0 +1,84 @@
+package io.raftkms.consensus.tls;
+
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
+import java.io.IOException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import javax.net.ssl.X509TrustManager;
+
+/**
+ * The CA certificates of a cluster, as a new relay takes them from a member's peer port. Only the fingerprints that the
+ * operator gave are trusted, not the connection.
+ *
+ * @param clusterId as a member's certificate of one of these authorities names it
+ */
+public record PinnedAuthorities(String clusterId, List<X509Certificate> certificates) {
+    /**
+     * Begins a handshake, and ends it as soon as the member has shown its certificates.
+     *
+     * @param fingerprints in the form of {@link CertificateFacts#fingerprint}
+     * @throws IOException if nothing at this address shows certificates
+     * @throws CertificateException if they are not those of a member under exactly these authorities
+     */
+    public static PinnedAuthorities fetch(HostPort member, Set<String> fingerprints, Duration limit)
+            throws IOException, CertificateException {
+        Collector collector = new Collector();
+        try {
+            MemberTls.handshake(null, collector, member, limit);
+        } catch (IOException e) {
+            if (collector.shown.isEmpty()) {
+                throw e;
+            }
+        }
+        return among(collector.shown, fingerprints);
+    }
+
+    private static PinnedAuthorities among(List<X509Certificate> shown, Set<String> fingerprints)
+            throws CertificateException {
+        List<X509Certificate> pinned = shown.stream()
+                .skip(1)
+                .distinct()
+                .filter(one -> fingerprints.contains(CertificateFacts.of(one).fingerprint()))
+                .toList();
+        if (pinned.size() < fingerprints.size()) {
+            throw new CertificateException(
+                    shown.size() == 1
+                            ? "it shows no CA certificate: it runs an older release, or this is not its peer port"
+                            : "its CA has another fingerprint");
+        }
+        int issuer = shown.indexOf(pinned.get(0));
+        CertificateSubject subject = CertificateSubject.of(shown.get(0));
+        if (!IntStream.range(0, issuer).allMatch(i -> TlsMaterial.isSignedBy(shown.get(i), shown.get(i + 1)))
+                || subject.member().isEmpty()
+                || subject.organizations().isEmpty()) {
+            throw new CertificateException("its certificate is not that of a member under this CA");
+        }
+        return new PinnedAuthorities(subject.organizations().get(0), pinned);
+    }
+
+    /** Trusts nobody. */
+    private static final class Collector implements X509TrustManager {
+        private List<X509Certificate> shown = List.of();
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            shown = List.of(chain);
+            throw new CertificateException("only the certificates were wanted");
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+            throw new CertificateException("this is no server");
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.raftkms.signer.cli.config;
+
+import io.raftkms.signer.signing.reason.ReasonCode;
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayTls;
+import io.raftkms.protocol.secretconnection.IdentityKey;
+import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.relay.RelayNodes;
+import io.raftkms.signer.service.relay.RelayProcess;
+import io.raftkms.signer.signing.keys.IdentityKeyFile;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ProcessGroups;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.link.LinkMode;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The files that a relay.toml names, checked as a start does. The mistakes in relay.toml itself are not repeated here.
+ *
+ * @param tls empty if it cannot be used
+ * @param nodes those that a start would dial, with the chains that the relay knew last
+ * @param faults each keeps the relay, or one of its chains, from working
+ * @param warnings one sentence each
+ */
+public record RelayFiles(
+        Optional<RelayTls> tls, List<ValidatorSettings> nodes, List<Failure> faults, List<String> warnings) {
+    /**
+     * The configuration, if a command for members and relays is meant for a relay: {@code -c} names its file or its
+     * home, or the current directory is its home.
+     *
+     * @throws CommandException if no relay could start with the file
+     */
+    public static Optional<RelayConfiguration> meantBy(ConfigurationOption option, Environment environment) {
+        Path named = option.given().orElse(environment.directory());
+        boolean isHome = Files.isDirectory(named);
+        Path file = isHome ? named.resolve(RelayConfiguration.FILE_NAME) : named;
+        boolean memberByDefault = option.given().isEmpty()
+                && (ConfigurationLocation.inHome(named).isPresent()
+                        || ConfigurationLocation.VARIABLES.stream().anyMatch(environment.variables()::containsKey));
+        if (memberByDefault || !Files.isRegularFile(file)) {
+            return Optional.empty();
+        }
+        ConfigurationReading reading = ConfigurationFile.readEither(file);
+        if (reading instanceof ConfigurationReading.Invalid invalid && reading.equals(ConfigurationFile.readRelay(file))) {
+            throw new CommandException(Problem.failures(file, invalid.problems()));
+        }
+        return reading instanceof ConfigurationReading.OfRelay relay
+                ? Optional.of(relay.configuration())
+                : Optional.empty();
+    }
+
+    public static RelayFiles check(RelayConfiguration configuration, Clock clock) {
+        RelayTls tls;
+        try {
+            tls = RelayProcess.loadTls(configuration, clock);
+        } catch (MemberFaultException e) {
+            return unusable(Failure.of(e.fault(), e.getMessage()));
+        } catch (KeyFaultException e) {
+            return unusable(e.failure());
+        }
+        RelayIdentity identity = tls.identity();
+        RelayNodes plan = RelayNodes.atStart(configuration, identity);
+        List<Failure> faults = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        plan.unserved().forEach((chain, why) -> {
+            if (why.code() == ReasonCode.RELAY_LACKS_CHAIN) {
+                faults.add(RelayProcess.lacksChain(identity, chain, configuration));
+            } else {
+                warnings.add("with the chains that the relay knew last, " + chain + " is not served: " + why.sentence());
+            }
+        });
+        IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
+        Stream.concat(configuration.validators().stream(), plan.nodes().stream()).forEach(node -> {
+            RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
+            try {
+                node.link(identityKeys, LinkMode.ALL, true).identity().ifPresent(IdentityKey::destroy);
+            } catch (KeyFaultException e) {
+                faults.add(e.failure());
+            }
+        });
+        return new RelayFiles(
+                Optional.of(tls),
+                plan.nodes(),
+                faults.stream().distinct().toList(),
+                warnings.stream().distinct().toList());
+    }
+
+    private static RelayFiles unusable(Failure fault) {
+        return new RelayFiles(Optional.empty(), List.of(), List.of(fault), List.of());
+    }
+}

@@ -1,0 +1,138 @@
+package io.raftkms.signer.cli.relay;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.chain.ChainClient;
+import io.raftkms.signer.cli.chain.ChangingCommand;
+import io.raftkms.signer.cli.connection.MemberCommand;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.AdmitReport;
+import io.raftkms.signer.service.api.AdmitRequest;
+import io.raftkms.signer.service.api.RelaysReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import java.io.PrintWriter;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands on a member for a relay that makes its own key. */
+final class AdmissionCommands {
+    private AdmissionCommands() {}
+
+    /** What {@code invite --json} prints. */
+    record Invitation(String name, List<String> members, List<String> caFingerprints, String command) {}
+
+    /** {@code raftkms cluster relay invite}. */
+    @Command(
+            name = "invite",
+            description = {
+                "Print the command that creates a relay on the host of a validator node. Run it on any member.",
+                "It changes nothing, and the printed command contains no secret."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "printed",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING
+            })
+    static final class RelayInviteCommand extends MemberCommand<Invitation> {
+        @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+        private String name;
+
+        RelayInviteCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void check(Configuration configuration) {
+            requireSeveralMembers(configuration);
+        }
+
+        @Override
+        protected Invitation ask(MemberConnection connection) {
+            String relay = RelayCommands.nameOf(this, name);
+            RelaysReport cluster = connection.get(AdminRoute.RELAYS);
+            return new Invitation(relay, cluster.members(), cluster.caFingerprints(), cluster.initCommand(relay));
+        }
+
+        @Override
+        protected void print(Invitation invitation, PrintWriter out) {
+            out.println("Open these members' ports to the node's host, and run there, as root for the packaged service:");
+            out.println("  " + invitation.command());
+        }
+    }
+
+    /** {@code raftkms cluster relay admit}. */
+    @Command(
+            name = "admit",
+            description = {
+                "Admit the key of a relay under a name. Run it on any member with keys.",
+                "The relay may then ask for signatures on the chains whose definition names it. Take the fingerprint only"
+                        + " from the relay's own host: `raftkms relay init` and `raftkms config check` print this command."
+            },
+            exitCodeList = {
+                ExitHelp.OK + "admitted, now or before",
+                ExitHelp.WRONG_USAGE,
+                ExitHelp.BAD_CONFIGURATION,
+                ExitHelp.NOT_RUNNING,
+                ExitHelp.REFUSED + "the name is revoked or has another key, or this member cannot change definitions",
+                ExitHelp.NO_LEADER_IN_TIME
+            })
+    static final class RelayAdmitCommand extends ChangingCommand<AdmitReport> {
+        @Parameters(paramLabel = "NAME", description = "The relay's name.")
+        private String name;
+
+        @Option(
+                names = "--fingerprint",
+                required = true,
+                paramLabel = "SHA256",
+                description = "The fingerprint of the relay's key.")
+        private String fingerprint;
+
+        @Option(names = "--replace", description = "End the admission of another key under this name.")
+        private boolean replace;
+
+        RelayAdmitCommand(Environment environment) {
+            super(environment);
+        }
+
+        @Override
+        protected void check(Configuration configuration) {
+            requireSeveralMembers(configuration);
+        }
+
+        @Override
+        protected AdmitReport run(ChainClient cluster) {
+            AdmitRequest request = new AdmitRequest(
+                    RelayCommands.nameOf(this, name),
+                    RelayCommands.fingerprint(this, "--fingerprint", fingerprint),
+                    replace,
+                    dryRun());
+            cluster.upgradeIfDue();
+            return cluster.connection().call(AdminRoute.ADMIT_RELAY, request);
+        }
+
+        @Override
+        protected void print(AdmitReport report, PrintWriter out) {
+            String state = !report.changed() ? "was already" : report.dryRun() ? "would be" : "is";
+            out.println("relay " + report.name() + " " + state + " admitted with key " + report.fingerprint());
+            out.println(
+                    report.chains().isEmpty()
+                            ? "No chain names it yet: give --relay " + report.name() + " to raftkms chain add."
+                            : "Its chains: " + String.join(", ", report.chains()));
+        }
+    }
+
+    private static void requireSeveralMembers(Configuration configuration) {
+        if (configuration.cluster().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.CONFIGURATION_CONFLICT,
+                    configuration.file() + " is that of a single member, and a relay needs a cluster of several",
+                    "Let this member dial the node directly, or add members with raftkms cluster grow.");
+        }
+    }
+}

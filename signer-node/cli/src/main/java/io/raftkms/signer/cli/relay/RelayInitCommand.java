@@ -1,0 +1,218 @@
+package io.raftkms.signer.cli.relay;
+
+import io.raftkms.consensus.MemberFaultException;
+import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.tls.CertificateSubject;
+import io.raftkms.consensus.tls.PemFiles;
+import io.raftkms.consensus.tls.PinnedAuthorities;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.ResultOption;
+import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.RelayHome;
+import io.raftkms.signer.config.RelayConfiguration;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raftkms relay init}. */
+@Command(
+        name = "init",
+        description = {
+            "Create the home of a relay with its own key, on the host of a validator node. It needs no CA key.",
+            "Take this command from `raftkms cluster relay invite NAME` on a member. It prints the command that admits the"
+                    + " relay.",
+            "If the home exists, it keeps its key and its relay.toml, and gets the CA certificates with these fingerprints."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "the home is complete",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.FILE + "the directory has other content, or cannot be written",
+            ExitHelp.TLS + "no member has shown a CA certificate with this fingerprint"
+        })
+final class RelayInitCommand extends BaseCommand {
+    /** The package creates it, and raftkms-relay.service expects the home there. */
+    private static final Path PACKAGED_HOME = Path.of("/var/lib/raftkms-relay");
+
+    private static final Duration HANDSHAKE = Duration.ofSeconds(3);
+    private static final int MOST_MEMBERS = 32;
+
+    @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+    private String name;
+
+    @Option(
+            names = "--member",
+            required = true,
+            paramLabel = "HOST[:PEER]",
+            description = "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
+    private List<String> members;
+
+    @Option(
+            names = "--ca-fingerprint",
+            required = true,
+            paramLabel = "SHA256",
+            description = "Trust only the CA certificate with this fingerprint. Repeat it while the cluster has two CAs.")
+    private List<String> fingerprints;
+
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "The home. Default: /var/lib/raftkms-relay if it exists, else raftkms-relay in the current"
+                    + " directory.")
+    private Path out;
+
+    @Option(names = "--dry-run", description = "Check the members' CA and the directory, but write nothing.")
+    private boolean dryRun;
+
+    @Mixin
+    private ResultOption result;
+
+    /**
+     * What {@code --json} prints.
+     *
+     * @param fingerprint of the relay's key; null in a dry run for a new home, and so is {@code admit}
+     * @param created false if the home existed
+     * @param caChanged whether an existing home gets other CA certificates
+     * @param admit the command to run on a member
+     */
+    record Result(
+            String name,
+            String directory,
+            String fingerprint,
+            boolean created,
+            boolean caChanged,
+            boolean dryRun,
+            String admit) {}
+
+    RelayInitCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    public Integer call() throws MemberFaultException {
+        String relay = RelayCommands.nameOf(this, name);
+        List<SocketAddressText> peers = members.stream()
+                .map(member -> RelayCommands.peerPort(this, member))
+                .distinct()
+                .toList();
+        require(peers.size() <= MOST_MEMBERS, "give at most " + MOST_MEMBERS + " members");
+        Set<String> pins = fingerprints.stream()
+                .map(given -> HexFormat.of().parseHex(RelayCommands.fingerprint(this, "--ca-fingerprint", given)))
+                .map(HexFormat.ofDelimiter(":").withUpperCase()::formatHex)
+                .collect(Collectors.toSet());
+        Path home = environment.path(
+                out != null ? out : Files.isDirectory(PACKAGED_HOME) ? PACKAGED_HOME : Path.of("raftkms-relay"));
+        PinnedAuthorities pinned = fetch(peers, pins);
+        try {
+            Result made = Files.exists(home.resolve(RelayConfiguration.CERTIFICATE))
+                    ? keep(relay, pinned, home)
+                    : create(relay, peers, pinned, home);
+            result.print(made, text -> print(made, home, text));
+        } catch (IOException e) {
+            throw Text.notWritten(home, e);
+        }
+        return ExitCode.OK.code();
+    }
+
+    private static PinnedAuthorities fetch(List<SocketAddressText> peers, Set<String> pins) {
+        List<String> reasons = new ArrayList<>();
+        for (SocketAddressText peer : peers) {
+            try {
+                return PinnedAuthorities.fetch(new HostPort(peer.host(), peer.port()), pins, HANDSHAKE);
+            } catch (IOException | CertificateException e) {
+                reasons.add(peer + ": " + PlainCause.of(e));
+            }
+        }
+        throw new CommandException(MessageCode.RELAY_CA_NOT_FOUND, String.join("; ", reasons));
+    }
+
+    private Result create(String relay, List<SocketAddressText> peers, PinnedAuthorities pinned, Path home)
+            throws IOException {
+        if (dryRun) {
+            requireEmpty(home);
+            return new Result(relay, home.toString(), null, true, false, true, null);
+        }
+        RelayIdentity own = RelayHome.writeWithOwnKey(relay, peers, pinned, environment.random(), home);
+        return new Result(relay, home.toString(), own.fingerprint(), true, false, false, own.admittingCommand());
+    }
+
+    private static void requireEmpty(Path home) throws IOException {
+        if (Files.exists(home)) {
+            try (Stream<Path> entries = Files.list(home)) {
+                if (entries.findAny().isPresent()) {
+                    throw new FileAlreadyExistsException(home.toString());
+                }
+            }
+        }
+    }
+
+    private Result keep(String relay, PinnedAuthorities pinned, Path home) throws IOException, MemberFaultException {
+        X509Certificate certificate = PemFiles.certificates(home.resolve(RelayConfiguration.CERTIFICATE))
+                .get(0);
+        CertificateSubject subject = CertificateSubject.of(certificate);
+        RelayIdentity own = RelayIdentity.of(certificate)
+                .filter(found -> found.name().equals(relay) && subject.isOfCluster(pinned.clusterId()))
+                .orElseThrow(() -> new CommandException(
+                        MessageCode.FILE_EXISTS,
+                        home + " is the home of " + subject.commonName().orElse("another relay") + " of cluster "
+                                + String.join(", ", subject.organizations()) + ", not of relay " + relay
+                                + " of cluster " + pinned.clusterId(),
+                        "Stop that relay and move its home away, or name another directory with --out."));
+        Set<X509Certificate> trusted = Set.copyOf(PemFiles.certificates(home.resolve(RelayConfiguration.CA)));
+        boolean caChanged = !trusted.equals(Set.copyOf(pinned.certificates()));
+        if (caChanged && !own.selfSigned()) {
+            throw new CommandException(
+                    MessageCode.FILE_EXISTS,
+                    home + " has a certificate that a CA has issued, and other CA certificates than these",
+                    "Renew it with raftkms cluster relay renew, or name a new directory with --out.");
+        }
+        if (caChanged && !dryRun) {
+            RelayHome.replaceAuthorities(home, pinned);
+        }
+        return new Result(relay, home.toString(), own.fingerprint(), false, caChanged, dryRun, own.admittingCommand());
+    }
+
+    private static void print(Result made, Path home, PrintWriter out) {
+        if (made.dryRun()) {
+            out.println("The members' CA has this fingerprint. Dry run: " + home
+                    + (made.created()
+                            ? " would be created."
+                            : made.caChanged() ? " would get other CA certificates." : " would not change."));
+            return;
+        }
+        out.println(
+                made.created()
+                        ? "Created the home of relay " + made.name() + " in " + home + "."
+                        : "Relay " + made.name() + " keeps its key in " + home + "."
+                                + (made.caChanged() ? " It has other CA certificates now: restart it." : ""));
+        out.println("Admit it, on a member:");
+        out.println("  " + made.admit());
+        out.println("Start it, on this host:");
+        out.println(
+                home.equals(PACKAGED_HOME)
+                        ? "  sudo systemctl enable --now raftkms-relay"
+                        : "  raftkms relay -c " + Text.shellWord(home.resolve(RelayConfiguration.FILE_NAME)));
+    }
+}
