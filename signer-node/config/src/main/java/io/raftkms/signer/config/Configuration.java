@@ -76,7 +76,9 @@ public record Configuration(
             "Validator nodes.");
     static final Key<List<Entry<KeySettings>>> PROVIDERS = Key.table("providers", Providers.TABLE, Providers::read);
     static final Table TABLE = new Table(
-            "the file", "", List.of(CLUSTER, TLS, HTTP, ADMIN, LOG, DISK, AUDIT, CHAIN, VALIDATOR, PROVIDERS, PUSHED_KEYS));
+            "the file",
+            "",
+            List.of(CLUSTER, TLS, HTTP, ADMIN, LOG, DISK, AUDIT, CHAIN, VALIDATOR, PROVIDERS, PUSHED_KEYS));
 
     public Configuration {
         chains = List.copyOf(chains);
@@ -149,7 +151,8 @@ public record Configuration(
 
     /** The same without what a listener or a witness does not use: chains, validator nodes and keys. */
     public Configuration withoutSigning() {
-        return new Configuration(file, cluster, tls, http, admin, log, audit, disk, pushedKeys, List.of(), List.of(), List.of());
+        return new Configuration(
+                file, cluster, tls, http, admin, log, audit, disk, pushedKeys, List.of(), List.of(), List.of());
     }
 
     /** The same with other chains and validator nodes. */
@@ -169,7 +172,8 @@ public record Configuration(
                         settings.members())
                 .map(settings::with)
                 .orElse(settings));
-        return new Configuration(file, newest, tls, http, admin, log, audit, disk, pushedKeys, chains, validators, keys);
+        return new Configuration(
+                file, newest, tls, http, admin, log, audit, disk, pushedKeys, chains, validators, keys);
     }
 
     public LinkMode links() {

@@ -1,7 +1,5 @@
 package io.raftkms.signer.devices;
 
-import java.util.HashMap;
-import java.util.function.Predicate;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -12,10 +10,12 @@ import io.raftkms.signer.signing.keys.ThresholdKey;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**

@@ -46,8 +46,19 @@ public record StrayKeyFile(Path file, String what) {
      * and skips what it cannot read.
      */
     public static List<StrayKeyFile> in(Configuration configuration, SecretFile secrets) {
+        return in(configuration, secrets, Set.of(), Set.of());
+    }
+
+    /**
+     * The same for a member that also has keys and shares that its configuration does not name.
+     *
+     * @param shared the keys of which it has such a share
+     * @param inUse the files of all these keys and shares; they are not read
+     */
+    public static List<StrayKeyFile> in(
+            Configuration configuration, SecretFile secrets, Set<ConsensusPublicKey> shared, Set<Path> inUse) {
         Set<Path> own = new HashSet<>();
-        Set<ConsensusPublicKey> keys = new HashSet<>();
+        Set<ConsensusPublicKey> keys = new HashSet<>(shared);
         for (ThresholdSettings share : configuration.shareFiles()) {
             try {
                 keys.add(secrets.readUnchecked(share.path(), FileKind.KEY_SHARE, ShareFile::parse)
@@ -60,7 +71,7 @@ public record StrayKeyFile(Path file, String what) {
         List<StrayKeyFile> found = new ArrayList<>();
         for (Path file : keys.isEmpty() ? List.<Path>of() : files(configuration)) {
             try {
-                if (!own.contains(file.toRealPath())) {
+                if (!inUse.contains(file) && !own.contains(file.toRealPath())) {
                     secrets.readUnchecked(file, FileKind.KEY_SHARE, content -> what(content, keys))
                             .ifPresent(what -> found.add(new StrayKeyFile(file, what)));
                 }

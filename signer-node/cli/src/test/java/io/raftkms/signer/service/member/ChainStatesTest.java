@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.signer.service.api.ChainDefinition;
 import static io.raftkms.signer.service.member.StatusScene.BLOCK;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
@@ -12,10 +10,12 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.rpc.FakeNode;

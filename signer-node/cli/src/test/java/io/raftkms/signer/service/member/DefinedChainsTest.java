@@ -1,30 +1,25 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.consensus.cluster.FreePorts;
-import io.raftkms.protocol.files.ShareFile;
-import io.raftkms.protocol.signbytes.SignBytes.Vote;
-import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.protocol.threshold.Shares;
-import io.raftkms.signer.service.definitions.Definitions;
-import io.raftkms.signer.simulator.NodeSettings;
-import io.raftkms.signer.simulator.ObservationCheck;
-import io.raftkms.signer.simulator.ObservationFile;
-import java.net.SocketAddress;
-import java.net.UnixDomainSocketAddress;
-import java.nio.file.StandardCopyOption;
-import java.util.Optional;
 import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.cli.Program;
+import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.definitions.Definitions;
 import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
@@ -32,17 +27,25 @@ import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
+import io.raftkms.signer.simulator.NodeSettings;
+import io.raftkms.signer.simulator.ObservationCheck;
+import io.raftkms.signer.simulator.ObservationFile;
 import io.raftkms.signer.simulator.SimulatedValidator;
 import io.raftkms.signer.simulator.SimulatedValidator.SigningOutcome;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.net.URI;
+import java.net.UnixDomainSocketAddress;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -52,12 +55,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** Running members sign for the chains that the cluster defines, and no change disturbs the chain of their files. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
@@ -110,7 +115,7 @@ class DefinedChainsTest {
 
         assertThat(line(SECOND, ChainState.PREPARED).next())
                 .isEqualTo("raftkms chain take-over second-1 -c " + file("a"));
-        assertNothingIsRed();
+        assertNothingIsRed(1);
         assertThat(links(SECOND)).isZero();
         assertThat(metrics()).contains("chain=\"second-1\",state=\"prepared\"").doesNotContain(address());
 
@@ -139,8 +144,9 @@ class DefinedChainsTest {
         define(definition(key, null, address(second), 3L).withRemoved(true));
         members.start(List.of(down));
 
-        soon().until(() -> status().answering().size() == 3 && status().chain(SECOND).isEmpty());
-        assertNothingIsRed();
+        soon().until(() ->
+                status().answering().size() == 3 && status().chain(SECOND).isEmpty());
+        assertNothingIsRed(1);
         assertThat(status().keys()).hasSize(1);
         assertThat(metrics()).doesNotContain(SECOND);
         assertFirstWasNeverDropped();
@@ -151,10 +157,10 @@ class DefinedChainsTest {
         start(1, false);
         SimulatedValidator second = node(SECOND);
         define(definition(key, null, address(second), null));
-        assertThat(line(SECOND, ChainState.PREPARED).next()).contains("raftkms chain push second-1");
+        assertThat(line(SECOND, ChainState.PREPARED).next()).contains("raftkms chain add second-1");
 
         enrol(key);
-        assertThat(line(SECOND, ChainState.KEY_UNUSABLE).next()).contains("raftkms chain push second-1");
+        assertThat(line(SECOND, ChainState.KEY_UNUSABLE).next()).contains("raftkms chain add second-1");
         Files.writeString(pushedFile("a"), "damaged");
         members.stop("a");
         members.start(List.of("a"));
@@ -179,14 +185,45 @@ class DefinedChainsTest {
     }
 
     @Test
+    void adviceForMembersWithoutTheKeyLiftsTheFault() throws Exception {
+        start(3, false);
+        SimulatedValidator second = node(SECOND);
+        Path keyFile = directory.resolve("second.key");
+        keyFiles.create(keyFile, seed);
+        define(definition(key, null, address(second), null));
+        enrol(key);
+
+        follow(line(SECOND, ChainState.KEY_UNUSABLE).next().replace("KEY-FILE", keyFile.toString()));
+        connect(second);
+        assertThat(signs(second)).isTrue();
+        assertNothingIsRed(2);
+
+        String follower = members.leader().equals("b") ? "c" : "b";
+        members.stop(follower);
+        Files.delete(pushedFile(follower));
+        members.start(List.of(follower));
+        String warning = soon().until(
+                        () -> status().verdict().warnings().stream()
+                                .filter(one -> one.startsWith("member " + follower + " cannot sign for chain second-1"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        follow(warning);
+        assertNothingIsRed(2);
+        assertFirstWasNeverDropped();
+    }
+
+    @Test
     void chainMovesOutOfTheFileOnItsConnectionAndItsKeyGoesOnToANewId() throws Exception {
         start(1, false);
         ChainDefinition moved = definition(members.key(), null, address(first), null);
 
         define(moved);
         assertThat(signs(first)).isTrue();
-        edit("a", text -> text.replaceAll("(?ms)^\\[\\[(chain|validator)]]$.*?(?=^\\[|\\z)", "")
-                .replaceAll("(?m)^chain_ids.*$", ""));
+        edit(
+                "a",
+                text -> text.replaceAll("(?ms)^\\[\\[(chain|validator)]]$.*?(?=^\\[|\\z)", "")
+                        .replaceAll("(?m)^chain_ids.*$", ""));
         assertThat(members.configuration("a").chains()).isEmpty();
         assertThat(members.member("a").reload().changed()).isEmpty();
         assertFirstWasNeverDropped();
@@ -214,8 +251,10 @@ class DefinedChainsTest {
         start(1, false);
         Path socket = directory.resolve("n");
         SimulatedValidator second = node(SECOND, UnixDomainSocketAddress.of(socket));
-        edit("a", text -> text + "\n[[chain]]\nid = \"second-1\"\nin_cluster = true\n[[validator]]\n"
-                + "chain_id = \"second-1\"\naddr = \"unix://" + socket + "\"\n");
+        edit(
+                "a",
+                text -> text + "\n[[chain]]\nid = \"second-1\"\nin_cluster = true\n[[validator]]\n"
+                        + "chain_id = \"second-1\"\naddr = \"unix://" + socket + "\"\n");
         members.member("a").reload();
         keyFiles.create(pushedFile("a"), seed);
 
@@ -244,9 +283,11 @@ class DefinedChainsTest {
             String name = members.names().get(i);
             writeShare(name, "second.share", ofFile.get(i));
             writeShare(name, "third.share", ofDefined.get(i));
-            edit(name, text -> text + "\n[[chain]]\nid = \"second-1\"\n[[validator]]\nchain_id = \"second-1\"\naddr = \""
-                    + address(second).get(0) + "\"\n[[providers.threshold]]\nchain_ids = [\"second-1\"]\n"
-                    + "path = \"second.share\"\n[[providers.threshold]]\npath = \"third.share\"\n");
+            edit(
+                    name,
+                    text -> text + "\n[[chain]]\nid = \"second-1\"\n[[validator]]\nchain_id = \"second-1\"\naddr = \""
+                            + address(second).get(0) + "\"\n[[providers.threshold]]\nchain_ids = [\"second-1\"]\n"
+                            + "path = \"second.share\"\n[[providers.threshold]]\npath = \"third.share\"\n");
             assertThat(members.member(name).reload().changed()).contains("keys: 3 in all");
         }
         enrol(key);
@@ -282,6 +323,25 @@ class DefinedChainsTest {
             members.member(name).reload();
         }
         soon().untilAsserted(() -> assertThat(status().verdict().warnings()).isEmpty());
+    }
+
+    @Test
+    void wholeKeyInTheHomeOfAMemberWithAPushedShareIsReported() throws Exception {
+        start(1, false);
+        writeShare(
+                "a",
+                "pushed-keys/" + address() + ".share",
+                Shares.split(seed.copy(), 2, 3, random).get(0));
+        Path forgotten = file("a").resolveSibling("forgotten.key");
+        keyFiles.create(forgotten, seed);
+
+        define(definition(key, 2, List.of(), null));
+
+        soon().untilAsserted(() -> assertThat(status().members().get(0).facts().warnings())
+                .filteredOn(warning -> warning.contains("does not belong"))
+                .singleElement()
+                .asString()
+                .startsWith(forgotten + " holds the whole key"));
     }
 
     private void start(int count, boolean shares) throws Exception {
@@ -322,7 +382,7 @@ class DefinedChainsTest {
         assertThat(first.connection()).isEqualTo(firstConnection);
     }
 
-    private void assertNothingIsRed() throws InterruptedException {
+    private void assertNothingIsRed(int signing) throws InterruptedException {
         assertThat(signs(first)).isTrue();
         soon().untilAsserted(() -> {
             ClusterReport status = status();
@@ -330,7 +390,8 @@ class DefinedChainsTest {
             assertThat(status.health().healthy()).isTrue();
             assertThat(status.verdict().signing()).isTrue();
             assertThat(status.verdict().warnings()).isEmpty();
-            assertThat(status.summary().headline()).startsWith("SIGNING: " + FIRST);
+            assertThat(status.summary().headline()).startsWith("SIGNING");
+            assertThat(status.summary().total()).isEqualTo(signing);
         });
     }
 
@@ -356,12 +417,28 @@ class DefinedChainsTest {
 
     /** A change that changes nothing returns when the member has applied the newest definitions. */
     private void awaitDefinitionsApplied() {
-        members.member("a").definitions().accepted().chains().values().forEach(chain -> members.names()
-                .forEach(name -> {
+        members.member("a")
+                .definitions()
+                .accepted()
+                .chains()
+                .values()
+                .forEach(chain -> members.names().forEach(name -> {
                     Definitions own = members.member(name).definitions();
                     soon().until(() -> own.accepted().chain(chain.id()).equals(Optional.of(chain)));
                     own.changeChain(chain.id(), Optional::orElseThrow);
                 }));
+    }
+
+    /** Runs the command at the end of a piece of advice, and confirms what it asks. */
+    private void follow(String advice) {
+        String[] arguments = (StatusScene.commands(advice).get(0) + " --yes").split(" ", -1);
+        StringWriter output = new StringWriter();
+        CommandLine commandLine =
+                Program.commandLine(new Environment(Clock.systemUTC(), random, Map.of(), directory), arguments);
+        commandLine.setOut(new PrintWriter(output));
+        commandLine.setErr(new PrintWriter(output));
+        int exitCode = commandLine.execute(arguments);
+        assertThat(exitCode).as("%s%n%s", advice, output).isZero();
     }
 
     private void enrol(KeyId id) throws Exception {
@@ -397,7 +474,8 @@ class DefinedChainsTest {
     /** Asks for a precommit at the node's next height. */
     private boolean signs(SimulatedValidator node) throws InterruptedException {
         long height = heights.merge(node, 1L, Long::sum);
-        Vote vote = new Vote(Step.PRECOMMIT.messageType(), height, 0, StatusScene.BLOCK, Instant.EPOCH, ByteString.EMPTY);
+        Vote vote =
+                new Vote(Step.PRECOMMIT.messageType(), height, 0, StatusScene.BLOCK, Instant.EPOCH, ByteString.EMPTY);
         return node.signVote(vote) instanceof SigningOutcome.Signed;
     }
 

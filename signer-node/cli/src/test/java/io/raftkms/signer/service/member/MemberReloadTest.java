@@ -1,12 +1,12 @@
 package io.raftkms.signer.service.member;
 
-import java.util.TreeMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignKey;
@@ -32,6 +32,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -130,7 +131,8 @@ class MemberReloadTest {
 
     @Test
     void commitsAreReadFromANodeThatTheFileNamesNow() throws Exception {
-        try (FakeNode node = new FakeNode("test-chain", "00")) {
+        try (FakeNode node = new FakeNode(
+                "test-chain", ConsensusAddress.of(members.key().publicKey()).hex())) {
             replace("id = \"test-chain\"", "id = \"test-chain\"\nrpc = \"" + node.uri() + "\"");
 
             assertThat(reload().changed()).containsExactly("rpc of chain test-chain");
@@ -265,7 +267,10 @@ class MemberReloadTest {
         SecretFile secrets = new SecretFile(ProcessGroups.ofThisProcess());
 
         LoadedChains loaded = new ChainLoader(true, secrets, new SecureRandom())
-                .first(configuration, new TreeMap<>(), new KeyStores(new SoftsignKeyFile(secrets), secrets, DeviceNotes.NONE));
+                .first(
+                        configuration,
+                        new TreeMap<>(),
+                        new KeyStores(new SoftsignKeyFile(secrets), secrets, DeviceNotes.NONE));
 
         assertThat(loaded.ids()).isEmpty();
         assertThat(loaded.plan().settings()).isEmpty();

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.api.ChainDefinition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -22,6 +21,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.service.admin.AdminClient;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.relay.RelayProcess;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;

@@ -189,7 +189,8 @@ final class ChainLoader {
             for (ChainDefinition chain : definitions.values()) {
                 facts.add(
                         definedKeys.containsKey(chain.id())
-                                ? addLinks(chain, nodes.getOrDefault(chain.id(), List.of()), dialled.contains(chain.id()))
+                                ? addLinks(
+                                        chain, nodes.getOrDefault(chain.id(), List.of()), dialled.contains(chain.id()))
                                 : new DefinedChain(chain.id(), chain.removed(), null, null));
             }
             return new LoadedChains(
@@ -216,8 +217,8 @@ final class ChainLoader {
         }
 
         private DefinedKey keyOf(ChainDefinition chain) {
-            Optional<DefinedKey> unchanged = before.filter(
-                            old -> !filesChanged && chain.equals(old.definitions().get(chain.id())))
+            Optional<DefinedKey> unchanged = before.filter(old ->
+                            !filesChanged && chain.equals(old.definitions().get(chain.id())))
                     .map(old -> old.definedKeys().get(chain.id()));
             if (unchanged.isPresent()) {
                 return unchanged.get();
@@ -236,8 +237,8 @@ final class ChainLoader {
                     return new DefinedKey(id, Optional.of(open(pushed.get(), id, open)), Optional.empty());
                 }
                 // A provider that the operator has deleted takes its key along.
-                Optional<VerifiedKey> kept = open.filter(
-                        key -> stamps.containsKey(key) || !file.ring().unopened().isEmpty());
+                Optional<VerifiedKey> kept = open.filter(key ->
+                        stamps.containsKey(key) || !file.ring().unopened().isEmpty());
                 return new DefinedKey(
                         id, kept, kept.map(key -> "the key is only in memory, and is gone after a restart"));
             } catch (KeyFaultException e) {
@@ -286,7 +287,9 @@ final class ChainLoader {
                         noiseIdentity = PeerId.of(identity.orElseThrow()).toString();
                     }
                     if (dial) {
-                        add(node.link(identity, file.configuration().links(), chain.rawBytes()), key.id().publicKey());
+                        add(
+                                node.link(identity, file.configuration().links(), chain.rawBytes()),
+                                key.id().publicKey());
                     }
                 } catch (KeyFaultException e) {
                     faults.add(node.address() + " is not dialled: " + sentence(e));

@@ -1,13 +1,13 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
-import io.raftkms.signer.service.keys.PushedKeys;
-import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.OpenKeys;
 import io.raftkms.signer.signing.keys.Passphrases;
@@ -24,7 +24,13 @@ import org.slf4j.LoggerFactory;
  * @param unlocked encrypted keys that need no passphrase again
  * @param withoutPrompt opens keys, and asks nobody for a passphrase
  */
-record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStores withoutPrompt, PushedKeys pushed, ChainLoader loader) {
+record KeyParts(
+        MemberKeys keys,
+        SecretFile secrets,
+        OpenKeys unlocked,
+        KeyStores withoutPrompt,
+        PushedKeys pushed,
+        ChainLoader loader) {
     private static final Logger LOG = LoggerFactory.getLogger(KeyParts.class);
 
     /** Opens every key, and may ask for a passphrase. Nothing has been sent to another member yet. */
@@ -42,7 +48,8 @@ record KeyParts(MemberKeys keys, SecretFile secrets, OpenKeys unlocked, KeyStore
         ChainLoader loader = new ChainLoader(configuration.isKeyless(), secrets, startup.random());
         LoadedChains loaded = loader.first(
                 configuration,
-                AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory())).chains(),
+                AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()))
+                        .chains(),
                 storesWith.apply(Passphrases.storedOrTyped(secrets)));
         MemberKeys keys = startup.open().add(new MemberKeys(loaded, startup.metrics()));
         loaded.file().reused().forEach(ReusedKey::warn);

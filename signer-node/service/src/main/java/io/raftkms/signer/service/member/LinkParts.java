@@ -59,9 +59,8 @@ record LinkParts(
                 HostNames.ofTheSystem()::addresses,
                 chain -> mayBeEnrolled(member, chain),
                 chain -> mayBeEnrolled(member, chain) && member.group().voters().size() > 1);
-        ValidatorLinks links = startup.open()
-                .add(new ValidatorLinks(
-                        keys.links(), collaborators, startup.random(), member.silence()));
+        ValidatorLinks links =
+                startup.open().add(new ValidatorLinks(keys.links(), collaborators, startup.random(), member.silence()));
 
         ExecutorService blocking = startup.open()
                 .addThreads(Executors.newFixedThreadPool(BLOCKING_THREADS, DaemonThreads.named("admin-work")));

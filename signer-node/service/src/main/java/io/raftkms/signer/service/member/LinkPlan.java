@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import java.util.stream.Collectors;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.ChainSettings;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The links that the configuration asks for, each with the key of its validator node.
@@ -42,10 +42,8 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
                 .map(ChainSettings::id)
                 .collect(Collectors.toSet());
         for (ValidatorSettings validator : configuration.validators()) {
-            LinkSettings link = validator.link(
-                    identities,
-                    configuration.links(),
-withRawBytes.contains(validator.chainId()));
+            LinkSettings link =
+                    validator.link(identities, configuration.links(), withRawBytes.contains(validator.chainId()));
             settings.add(link);
             VerifiedKey key = validator.key().isPresent()
                     ? keys.named(validator.chainId(), validator.key().get())

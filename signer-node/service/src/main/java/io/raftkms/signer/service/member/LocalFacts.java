@@ -35,10 +35,9 @@ final class LocalFacts {
 
     /** Looks for key files that the configuration does not name, now and regularly. */
     void searchForStrayKeys(SecretFile secrets) {
-        Runnable search =
-                () -> strayKeyFiles = StrayKeyFile.in(parts.keys().current().configuration(), secrets).stream()
-                        .map(StrayKeyFile::warning)
-                        .toList();
+        Runnable search = () -> strayKeyFiles = parts.keys().strayFiles(secrets).stream()
+                .map(StrayKeyFile::warning)
+                .toList();
         PeriodicCheck.startNow(
                 parts.cluster().checks(),
                 STRAY_KEY_SEARCH,

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
@@ -19,6 +18,7 @@ import io.raftkms.signer.service.metrics.GaugeReadings;
 import io.raftkms.signer.service.metrics.MetricFamily;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.link.LinkStatus;
 import java.time.Clock;

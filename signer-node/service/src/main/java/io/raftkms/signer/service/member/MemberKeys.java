@@ -1,39 +1,33 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.signing.link.LinkSettings;
 import com.google.protobuf.ByteString;
-import io.raftkms.signer.service.api.ChainDefinition;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.SortedMap;
-import java.util.stream.Stream;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.Configuration;
-import io.raftkms.signer.devices.KeyRing;
-import io.raftkms.signer.devices.KeyStores;
+import io.raftkms.signer.devices.StrayKeyFile;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.leadership.KeyWatch;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.PhaseTimes;
 import io.raftkms.signer.signing.keys.Cosigning;
 import io.raftkms.signer.signing.keys.KeyCondition;
-import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.leader.ChainOptions;
+import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.threshold.OwnKeys;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
  * The keys with which a member signs and the plan of its links, which are always replaced together. A caller gets
@@ -176,8 +170,25 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         return Stream.concat(
                         now.file().ring().unopened().stream().map(ChainLoader::sentence),
                         now.byId().entrySet().stream()
-                                .flatMap(entry -> KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream()))
+                                .flatMap(entry ->
+                                        KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream()))
                 .toList();
+    }
+
+    /** The files in the home that undo a threshold key. Reads from the disk. */
+    List<StrayKeyFile> strayFiles(SecretFile secrets) {
+        LoadedChains now = current;
+        Set<ConsensusPublicKey> shared = new HashSet<>();
+        Set<Path> inUse = new HashSet<>();
+        now.definedKeys().forEach((chainId, defined) -> {
+            if (defined.key().flatMap(VerifiedKey::share).isPresent()) {
+                shared.add(defined.id().publicKey());
+            }
+            PushedKeys.settingsOf(
+                            now.configuration(), secrets, now.definitions().get(chainId))
+                    .ifPresent(pushed -> inUse.add(Path.of(pushed.name())));
+        });
+        return StrayKeyFile.in(now.configuration(), secrets, shared, inUse);
     }
 
     public static boolean usable(VerifiedKey health) {

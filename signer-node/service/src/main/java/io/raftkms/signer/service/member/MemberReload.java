@@ -1,9 +1,6 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.config.ValidatorSettings;
-import java.util.stream.Stream;
 import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -18,11 +15,11 @@ import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.LogLevel;
 import io.raftkms.signer.config.LogSettings;
 import io.raftkms.signer.config.ReloadRules;
+import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.admin.SiteDrills;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.signing.keys.KeyFaultException;
-import io.raftkms.signer.signing.keys.OpenKeys;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
@@ -33,14 +30,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +60,12 @@ final class MemberReload {
      * @param started the configuration with which the member started
      * @param logLevel applies a new log level
      */
-    MemberReload(Configuration started, KeyParts loaded, MemberParts parts, ChainUpdates updates, Consumer<LogSettings> logLevel) {
+    MemberReload(
+            Configuration started,
+            KeyParts loaded,
+            MemberParts parts,
+            ChainUpdates updates,
+            Consumer<LogSettings> logLevel) {
         this.started = started;
         this.secrets = loaded.secrets();
         this.loader = loaded.loader();
@@ -179,8 +176,9 @@ final class MemberReload {
      * warning, since refusing it would block every other change.
      */
     private void refuseNewlyReused(List<ReusedKey> next, List<Failure> faults) {
-        List<Optional<ConsensusPublicKey>> before =
-                keys.current().file().reused().stream().map(ReusedKey::publicKey).toList();
+        List<Optional<ConsensusPublicKey>> before = keys.current().file().reused().stream()
+                .map(ReusedKey::publicKey)
+                .toList();
         for (ReusedKey key : next) {
             if (before.contains(key.publicKey())) {
                 key.warn();

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.metrics;
 
-import java.util.Set;
 import static io.raftkms.signer.service.metrics.MetricRegistry.word;
 
 import com.codahale.metrics.Gauge;
@@ -24,6 +23,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;

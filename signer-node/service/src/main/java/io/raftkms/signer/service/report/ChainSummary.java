@@ -55,7 +55,8 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 .fault()
                 .or(() -> first)
                 .or(() -> report.hasDefinedChains()
-                        ? Optional.of(new NotReady("all chains were removed", "to add a chain, see: raftkms chain add --help"))
+                        ? Optional.of(new NotReady(
+                                "all chains were removed", "to add a chain, see: raftkms chain add --help"))
                         : Optional.empty())
                 .orElseGet(() -> new NotReady(
                         "no key is configured", "raftkms config check " + ConfigurationPaths.ofSelf(report)));

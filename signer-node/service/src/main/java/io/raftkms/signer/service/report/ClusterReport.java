@@ -110,7 +110,8 @@ public record ClusterReport(
     /** The first line of the status: empty for READY, if the cluster is healthy, and any chain can sign or all are prepared. */
     public Optional<NotReady> unready() {
         List<ChainStatus> chains = chains();
-        boolean idle = hasDefinedChains() && chains.stream().allMatch(chain -> chain.chainState() == ChainState.PREPARED);
+        boolean idle =
+                hasDefinedChains() && chains.stream().allMatch(chain -> chain.chainState() == ChainState.PREPARED);
         return health.healthy() && (idle || chains.stream().anyMatch(ChainStatus::canSign))
                 ? Optional.empty()
                 : Optional.of(ChainSummary.ofNone(this, chains));

@@ -13,7 +13,8 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         List<String> lacking = report.answering().stream()
                 .filter(member -> !member.witness() && !member.role().equals("listener"))
                 .map(ClusterReport.Member::name)
-                .filter(name -> chain.held().stream().noneMatch(own -> own.member().equals(name)))
+                .filter(name ->
+                        chain.held().stream().noneMatch(own -> own.member().equals(name)))
                 .sorted()
                 .toList();
         // Only the leader's own socket unseals.
@@ -32,14 +33,15 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         "chain " + chain.id() + " is removed, but its key is not sealed", on(report.self(), "remove")));
     }
 
-    /** The advice for members that lack the key. */
+    /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */
     String push() {
         Optional<String> holder = chain.held().stream()
                 .map(ChainEvidence.HeldKey::member)
                 .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
         return holder.map(name -> on(name, "push"))
                 .orElseGet(() -> "if the key is in a device or was split offline, add its table under [providers] on"
-                        + " every member and reload them; otherwise: " + on(report.self(), "push") + " --key KEY-FILE");
+                        + " every member and reload them; otherwise send the key again: " + on(report.self(), "add")
+                        + " --key KEY-FILE");
     }
 
     /** A node on {@code noise://} admits one identity key, so members with another one can never serve it. */

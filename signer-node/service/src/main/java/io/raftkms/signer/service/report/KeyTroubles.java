@@ -102,8 +102,11 @@ final class KeyTroubles {
                 ChainState.KEY_UNUSABLE,
                 new NotReady(
                         "no member that answers has the key that is enrolled on chain " + chain.id(),
-                        chain.isDefined() ? defined.push() : "put key " + chain.unsealed().get(0).address() + " in its place on every member, then run on"
-                                + " each: raftkms reload -c " + configuration));
+                        chain.isDefined()
+                                ? defined.push()
+                                : "put key " + chain.unsealed().get(0).address()
+                                        + " in its place on every member, then run on" + " each: raftkms reload -c "
+                                        + configuration));
     }
 
     private Optional<ChainTrouble> paused(KeyReport key) {
@@ -122,8 +125,10 @@ final class KeyTroubles {
             String file = ConfigurationPaths.of(report, leader.name());
             String next = own.isPresent()
                     ? "read the log of member " + leader.name() + ", and test the key there: raftkms doctor -c " + file
-                    : chain.isDefined() ? defined.push() : "add the chain and its key to the configuration of member " + leader.name()
-                            + ", then run there: raftkms reload -c " + file;
+                    : chain.isDefined()
+                            ? defined.push()
+                            : "add the chain and its key to the configuration of member " + leader.name()
+                                    + ", then run there: raftkms reload -c " + file;
             return Optional.of(ChainTrouble.blocking(
                     ChainState.KEY_UNUSABLE,
                     new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));

@@ -120,10 +120,13 @@ final class NodeTroubles {
                 chain.observed().map(seen -> seen.halted()).isPresent()
                         ? "see in the node's /status whether it is catching_up"
                         : "see in the node's /status whether it is catching_up, whether the chain is halted, and whether"
-                                + " the validator is jailed; " + (chain.isDefined()
-                                ? "with rpc, the status tells these apart: "
-                                        + DefinedChain.command("set", chain.id(), ConfigurationPaths.ofSelf(report)) + " --rpc URL"
-                                : "with rpc in the chain's [[chain]] table, the status tells these apart")));
+                                + " the validator is jailed; "
+                                + (chain.isDefined()
+                                        ? "with rpc, the status tells these apart: "
+                                                + DefinedChain.command(
+                                                        "set", chain.id(), ConfigurationPaths.ofSelf(report))
+                                                + " --rpc URL"
+                                        : "with rpc in the chain's [[chain]] table, the status tells these apart")));
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */

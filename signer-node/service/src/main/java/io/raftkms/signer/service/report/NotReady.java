@@ -153,7 +153,10 @@ public record NotReady(String headline, String cause, String next) {
     }
 
     private static Optional<NotReady> ofKey(
-            KeyId key, Optional<KeyState> state, Optional<Set<MemberFacts.Key>> ofLeader, Function<KeyId, String> enrolling) {
+            KeyId key,
+            Optional<KeyState> state,
+            Optional<Set<MemberFacts.Key>> ofLeader,
+            Function<KeyId, String> enrolling) {
         String chain = key.chainId();
         if (state.isEmpty()) {
             return Optional.of(notEnrolled(chain, enrolling.apply(key)));

@@ -1,9 +1,5 @@
 package io.raftkms.signer.service.status;
 
-import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.report.DefinedChain;
-import java.util.Set;
-import java.util.stream.Collectors;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -14,12 +10,14 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.Nothing;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.report.ClusterHealth;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.SigningVerdict;
@@ -29,12 +27,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Builds reports from what this member knows and what the others answer. */
 public final class ClusterView {

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.status;
 
-import java.util.stream.Collectors;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
@@ -13,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +52,8 @@ public final class ReadinessLog {
 
     private void check(ChainStatus chain) {
         // The links log what happens to their nodes.
-        boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE || !chain.chainState().expected();
+        boolean known = chain.chainState() == ChainState.WAITING_FOR_NODE
+                || !chain.chainState().expected();
         if (known
                 || !chains.computeIfAbsent(chain.chainId(), id -> new Change<>(ChainState.SIGNING))
                         .isNews(chain.chainState())) {

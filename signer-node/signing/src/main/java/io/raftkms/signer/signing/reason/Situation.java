@@ -15,7 +15,13 @@ import java.util.OptionalLong;
  * @param defined whether the cluster defines the chain, so that commands change it and not edits of files
  */
 public record Situation(
-        String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt, Request request, boolean defined) {
+        String chainId,
+        String configuration,
+        Holder holder,
+        RpcSituation rpc,
+        OptionalLong haltedAt,
+        Request request,
+        boolean defined) {
     /**
      * The process that has a link, seen from the member that gives the advice.
      *
@@ -79,7 +85,9 @@ public record Situation(
 
     /** Says where to change the address of the node, and how to apply it. */
     String inLinkTable(String change) {
-        return inLinkTable(change, holder.kind() == HolderKind.RELAY ? "--relay " + holder.name() + ":PORT" : "--validator ADDRESS");
+        return inLinkTable(
+                change,
+                holder.kind() == HolderKind.RELAY ? "--relay " + holder.name() + ":PORT" : "--validator ADDRESS");
     }
 
     /** @param options of {@code chain set}, if the cluster defines the chain */

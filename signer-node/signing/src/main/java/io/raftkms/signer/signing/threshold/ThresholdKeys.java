@@ -150,8 +150,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     private OfKey of(ShareKeyFile file) {
         return byKey.computeIfAbsent(file.publicKey(), key -> {
-            Partners partners =
-                    new Partners(key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
+            Partners partners = new Partners(
+                    key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
             return new OfKey(
                     partners, new JointSigning(key, partners, rule, around), new ShareRenewal(partners, rule, around));
         });
