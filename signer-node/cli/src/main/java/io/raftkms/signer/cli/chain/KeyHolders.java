@@ -42,7 +42,9 @@ final class KeyHolders {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
                     "the key of " + key.chainId() + " is missing or unusable on " + String.join(", ", lacking),
-                    "Give these members the key: repeat `raftkms chain add` with --key, or fix their key device.");
+                    "Run `raftkms chain push " + key.chainId()
+                            + "` on a member that has the key, or repeat `raftkms chain"
+                            + " add` with --key. If the key is in a device, fix that device.");
         }
         List<String> silent = members.stream()
                 .filter(member -> member.facts() == null)

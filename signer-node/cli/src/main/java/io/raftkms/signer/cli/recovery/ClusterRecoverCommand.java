@@ -169,6 +169,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         require(chainHeight == null || chainHeight >= 1, "--chain-height is 1 or more, not " + chainHeight);
         ClusterPlan plan = plan();
         String chainId = plan.chainId();
+        require(
+                chainId != null || (chainHeight == null && watch.addresses().isEmpty()),
+                "--rpc and --chain-height need --chain-id");
         List<RecoverySource> sources = sources();
         Set<String> sealed = new TreeSet<>(sealedSince);
         sealed.remove(NONE);
@@ -176,8 +179,12 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         // A damaged log can lack the seal that came before the removal.
         defined.chains().stream().filter(ChainDefinition::removed).forEach(chain -> sealed.add(chain.id()));
         Floors withMargin = Floors.of(sources, margin).sealing(sealed);
-        requireChain(withMargin, chainId);
-        Floors floors = forHalt(withMargin, chainId);
+        if (chainId == null) {
+            require(!defined.chains().isEmpty(), "the sources define no chain, so give --chain-id and --validator");
+        } else {
+            requireChain(withMargin, chainId);
+        }
+        Floors floors = chainId == null ? withMargin : forHalt(withMargin, chainId);
         floors.requireAboveChains(sources, environment.clock().instant(), chainId, height(chainId));
 
         List<OldMember> members =
@@ -220,6 +227,12 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 new Result(file.toString(), record, homes.json()),
                 out -> print(record, defined.relays(), file, homes, out));
         return ExitCode.OK.code();
+    }
+
+    /** The new homes need no chain if the lost cluster defined its chains. */
+    @Override
+    protected boolean canBeginWithoutChain() {
+        return true;
     }
 
     /** The members that {@code --old-member} names. */
@@ -511,7 +524,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            out.println("The homes are configured for chain " + chainId
+            out.println((chainId == null ? "The homes have no chain" : "The homes are configured for chain " + chainId)
                     + ". Before you start them, add [[chain]], [[validator]] and the table under [providers] of "
                     + others
                     + " to each raftkms.toml.");
@@ -526,7 +539,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         out.println("  4. raftkms cluster status -c HOME/raftkms.toml says that the keys are paused.");
         out.println("  5. Point the validator node at the new members"
                 + (chainWaits ? "." : ", and wait until the chain is above the floor."));
-        out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId));
+        out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id "
+                + (chainId == null ? "ID, for each chain; step 3 prints these lines" : Text.shellWord(chainId)));
         if (chainWaits) {
             out.println("  7. raftkms state raise -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId)
                     + " --rpc " + Text.shellWord(watch.addresses().get(0)) + " --chain-waits");

@@ -140,7 +140,7 @@ class ChainMovesTest {
     @Test
     void aChainThatNeedsTheValidatorAsksForTheStateFile() throws Exception {
         start(1);
-        define(chain("keyless", new RecordedKey(7).publicKey().hex(), 1));
+        define(chain("keyless", new RecordedKey(7).publicKey().hex(), null, 1));
         assertRefused(on("a", "chain take-over keyless --new-chain"), "RK-2545", "missing or unusable on a");
         rpc.hasOnePartOf(3);
         String takeOver = "chain take-over " + CHAIN + STOPPED;
@@ -170,6 +170,27 @@ class ChainMovesTest {
         assertThat(scene.key().mark()).isEqualTo(HeightRoundStep.endOf(floor));
         assertThat(scene.key().lacksStateFile()).isFalse();
         assertThat(scene.key().doubt()).isPresent();
+    }
+
+    @Test
+    void aThresholdKeyIsTakenOverRenamedAndRemoved() throws Exception {
+        start(3, 2);
+        works(follower(), "chain take-over " + CHAIN + " --new-chain --no-wait");
+        scene.startNode();
+        scene.signsAgain(1, 3);
+
+        works(follower(), "chain rename " + CHAIN + " chain-2 --yes --new-chain --out first.json");
+        scene.moveNodeTo("chain-2");
+        scene.startNode();
+        scene.signsAgain(1, 3);
+        scene.commit(new Command.Seal(definition("chain-2").key()));
+        works(follower(), "state export --final --yes --out final.json --chain-id chain-2");
+        works(follower(), "chain remove --out final.json chain-2");
+
+        assertThat(StateFile.parse(Files.readAllBytes(directory.resolve("first.json")))
+                        .last())
+                .isPresent();
+        assertThat(definition("chain-2").removed()).isTrue();
     }
 
     @Test
@@ -217,8 +238,8 @@ class ChainMovesTest {
         assertThat(RecoveryFile.decode(Files.readAllBytes(directory.resolve("other/new/recovery.json")))
                         .chains())
                 .isEqualTo(before);
-        String recover = "cluster recover --from m/a/data --margin 9000000 --chain-id " + CHAIN
-                + " --key key --validator tcp://127.0.0.1:1 --fenced a=destroyed-for-good --out new" + members("x");
+        String recover = "cluster recover --from m/a/data --margin 9000000 --fenced a=destroyed-for-good --out new"
+                + members("x");
         assertRefused(scene.run(recover), "--old-ca");
         assertThat(scene.works(recover + " --old-ca m/a/tls/ca.pem"))
                 .contains("gone: removed", "chain-2: needs the key");
@@ -230,8 +251,13 @@ class ChainMovesTest {
         assertThat(lacking.err())
                 .contains("prepared is defined, and needs only its key "
                         + definitions("new/x").chain("prepared").orElseThrow().publicKey());
+        scene.works("chain add chain-2 --key key --yes -c new/x/raftkms.toml");
         successors.remove(0).close();
-        Files.move(directory.resolve("m/a/pushed-keys"), directory.resolve("new/x/pushed-keys"));
+        try (Stream<Path> keys = Files.list(directory.resolve("m/a/pushed-keys"))) {
+            for (Path key : keys.toList()) {
+                Files.move(key, directory.resolve("new/x/pushed-keys").resolve(key.getFileName()));
+            }
+        }
         startSuccessors("x");
         scene.works(enrol);
 
@@ -278,12 +304,17 @@ class ChainMovesTest {
     }
 
     private void start(int members) throws Exception {
-        scene = new StatusScene(directory, members, "");
+        start(members, null);
+    }
+
+    private void start(int members, Integer threshold) throws Exception {
+        scene = new StatusScene(directory, members, threshold == null ? "" : "--threshold " + threshold);
         scene.start();
         scene.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         String publicKey =
                 scene.report("a").answering().get(0).facts().keys().get(0).publicKey();
-        define(chain(CHAIN, publicKey, ((InetSocketAddress) scene.node().address()).getPort()));
+        define(chain(
+                CHAIN, publicKey, threshold, ((InetSocketAddress) scene.node().address()).getPort()));
         rpc = new FakeNode(
                 CHAIN, ConsensusAddress.of(ConsensusPublicKey.ofHex(publicKey)).hex());
     }
@@ -303,15 +334,15 @@ class ChainMovesTest {
             }
             DurableFiles.create(
                     keys.resolve(ConsensusAddress.of(seed.publicKey()).hex() + ".key"), SoftsignKey.encode(seed));
-            define(chain(id, seed.publicKey().hex(), FreePorts.take(1).get(0)));
+            define(chain(id, seed.publicKey().hex(), null, FreePorts.take(1).get(0)));
         }
     }
 
-    private static ChainDefinition chain(String id, String publicKey, int port) {
+    private static ChainDefinition chain(String id, String publicKey, Integer threshold, int port) {
         return new ChainDefinition(
                 id,
                 publicKey,
-                null,
+                threshold,
                 List.of("tcp://127.0.0.1:" + port),
                 List.of(),
                 List.of(),
