@@ -950,7 +950,7 @@ public enum MessageCode {
             ExitCode.FOUND,
             "Definition not accepted",
             "The log has a definition of a chain or a relay that this member cannot verify, or that is older than the one it has. The member keeps its last verified definition.",
-            "If the member that signed it was just removed, wait: another member signs it again. Otherwise a member has forged or replayed a log entry: replace that member, and repeat the last change of the chain or relay."),
+            "If the member that signed it was just removed, wait: another member signs it again. Otherwise a member has forged or replayed a log entry: replace that member, and repeat the last change of the chain or relay on a member that shows this warning."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,

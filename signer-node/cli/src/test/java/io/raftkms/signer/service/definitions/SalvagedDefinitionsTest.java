@@ -90,7 +90,7 @@ class SalvagedDefinitionsTest {
         DefinitionStatement statement = new DefinitionStatement(
                 DefinitionStatement.FORMAT,
                 cluster,
-                number,
+                number, 0,
                 signer.toString(),
                 Instant.now().toString(),
                 chain,

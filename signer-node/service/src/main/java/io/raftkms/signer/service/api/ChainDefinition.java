@@ -10,6 +10,7 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.Locale;
 
 /**
  * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
@@ -138,7 +139,7 @@ public record ChainDefinition(
                 "an rpc address in the cluster is http://HOST:PORT or https://HOST:PORT. One with a path or a user name can"
                         + " contain a credential, and belongs into each member's raftkms.toml";
         require(text != null && text.length() <= LONGEST_ADDRESS && text.matches("(?i)https?://[^/?#@\\s]+/?"), form);
-        String plain = text.replaceFirst("/$", "");
+        String plain = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
         try {
             URI address = new URI(plain);
             require(address.getHost() != null && address.getPort() <= 65_535 && address.getPort() != 0, form);

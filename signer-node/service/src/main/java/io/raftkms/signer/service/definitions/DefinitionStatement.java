@@ -2,19 +2,21 @@ package io.raftkms.signer.service.definitions;
 
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.RelayDefinition;
+import java.util.Objects;
 
 /**
  * What a member signs: the definition of either a chain or a relay. A field that this program does not know makes the
  * statement unreadable, since ignoring a setting could be unsafe.
  *
- * @param number higher than that of every earlier definition of the same name
+ * @param number higher than that of every earlier definition of the same name; signing a definition again keeps it
+ * @param basedOn the number of the definition that its author has changed; 0 if the author had none
  * @param member id of the member that signs
  * @param madeAt ISO 8601, by that member's clock
  */
 public record DefinitionStatement(
         String format,
         String clusterId,
-        long number,
+        long number, long basedOn,
         String member,
         String madeAt,
         ChainDefinition chain,
@@ -26,7 +28,7 @@ public record DefinitionStatement(
                 || clusterId == null
                 || member == null
                 || madeAt == null
-                || number < 1
+                || basedOn < 0 || number <= basedOn
                 || (chain == null) == (relay == null)) {
             throw new IllegalArgumentException("it is not a definition of the format \"" + FORMAT + "\"");
         }
@@ -38,6 +40,11 @@ public record DefinitionStatement(
 
     static String nameOfRelay(String name) {
         return "relay." + name;
+    }
+
+    /** Whether this is the same definition, apart from who has signed it and when. */
+    boolean isSameAs(DefinitionStatement other) {
+        return number == other.number && Objects.equals(chain, other.chain) && Objects.equals(relay, other.relay);
     }
 
     /** The name under which the ledger keeps it. */

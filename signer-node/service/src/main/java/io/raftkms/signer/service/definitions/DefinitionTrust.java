@@ -5,6 +5,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import io.raftkms.consensus.ledger.Definition;
 
 /**
  * Decides whether a member accepts a definition from the log.
@@ -15,23 +16,36 @@ import java.util.Set;
  * <tr><td>it is kept under another name than it states<td>a definition that was moved to another chain
  * <tr><td>it is of another cluster, or no CA of this cluster has issued the certificate to its signer<td>forgery
  * <tr><td>its signer is a witness, a listener or no member, or the certificate is revoked<td>a member that may not define
- * <tr><td>its number is not above that of the accepted definition<td>a replay
+ * <tr><td>its number is above the index of its log entry<td>a number that no later definition could exceed
+ * <tr><td>it differs from the accepted definition, and its number is not higher<td>a replay
+ * <tr><td>it is based on an older definition than the accepted one<td>a replay through a member that missed a change
  * </table>
  *
  * @param revoked serial numbers of certificates, in hex
  */
 record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certificate> authorities, Set<String> revoked) {
-    /** Why the definition under this name is not accepted in the place of the accepted one; empty if it is. */
-    Optional<String> refusal(String name, SignedDefinition offered, Optional<SignedDefinition> accepted) {
+    /** Why the definition in this entry is not accepted in the place of the accepted one; empty if it is. */
+    Optional<String> refusal(Definition entry, SignedDefinition offered, Optional<SignedDefinition> accepted) {
         DefinitionStatement statement = offered.statement();
-        if (!statement.name().equals(name)) {
+        if (!statement.name().equals(entry.name())) {
             return Optional.of("it defines " + statement.name());
         }
-        return distrust(offered)
-                .or(() -> accepted.map(known -> known.statement().number())
-                        .filter(known -> statement.number() <= known)
-                        .map(known -> "its number " + statement.number() + " is not above " + known
-                                + ", which this member has"));
+        if (statement.number() > entry.index()) {
+            return Optional.of("its number is above the index of its log entry");
+        }
+        return distrust(offered).or(() -> accepted.flatMap(known -> whyOutdated(statement, known.statement())));
+    }
+
+    private static Optional<String> whyOutdated(DefinitionStatement offered, DefinitionStatement known) {
+        if (offered.isSameAs(known)) {
+            return Optional.empty();
+        }
+        if (offered.number() <= known.number()) {
+            return Optional.of("its number " + offered.number() + " is not above " + known.number() + ", which this member has");
+        }
+        return offered.basedOn() < known.number()
+                ? Optional.of("its author did not have number " + known.number() + ", which this member has")
+                : Optional.empty();
     }
 
     /** Why the signature does not count, or no longer counts; empty if it counts. */

@@ -55,22 +55,23 @@ final class DefinitionWriter {
     }
 
     /**
-     * Exactly one of chain and relay is not null. The number is at least the next log index, so it is also above that of a
-     * definition that this member has not accepted.
+     * Signs a new definition; exactly one of chain and relay is not null. Its number is at least the next log index, so it is
+     * also above that of a definition that this member has not accepted.
      */
     SignedDefinition sign(Optional<SignedDefinition> accepted, ChainDefinition chain, RelayDefinition relay) {
-        long number = 1
-                + Math.max(
-                        accepted.map(one -> one.statement().number()).orElse(0L),
-                        member.status().appliedIndex());
+        long basedOn = accepted.map(one -> one.statement().number()).orElse(0L);
+        return sign(1 + Math.max(basedOn, member.status().appliedIndex()), basedOn, chain, relay);
+    }
+
+    /** Keeps the number, so that this can never make an old definition the newest. */
+    SignedDefinition signAgain(SignedDefinition definition) {
+        DefinitionStatement same = definition.statement();
+        return sign(same.number(), same.basedOn(), same.chain(), same.relay());
+    }
+
+    private SignedDefinition sign(long number, long basedOn, ChainDefinition chain, RelayDefinition relay) {
         DefinitionStatement statement = new DefinitionStatement(
-                DefinitionStatement.FORMAT,
-                settings.clusterId(),
-                number,
-                member.self().toString(),
-                clock.instant().toString(),
-                chain,
-                relay);
+                DefinitionStatement.FORMAT, settings.clusterId(), number, basedOn, member.self().toString(), clock.instant().toString(), chain, relay);
         try {
             // Read anew every time, since certificates are renewed while the member runs.
             return SignedDefinition.sign(

@@ -38,6 +38,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The definitions of chains and relays on a running member. One thread follows the ledger, accepts what {@link
@@ -63,11 +64,11 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
     private final DefinitionWriter writer;
     private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
     private final Map<String, String> problems = new ConcurrentSkipListMap<>();
+    private final Set<String> notStored = ConcurrentHashMap.newKeySet();
     private final Thread thread = DaemonThreads.named("definitions").newThread(this::follow);
 
     // Only for the thread.
     private final Set<String> toSignAgain = new TreeSet<>();
-    private final Set<String> notStored = new HashSet<>();
     private List<Object> trustSource = List.of();
     private DefinitionTrust trust;
 
@@ -122,7 +123,7 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
             Optional<ChainDefinition> before =
                     present.map(one -> one.statement().chain());
             ChainDefinition next = change.apply(before);
-            return before.equals(Optional.of(next)) ? present.orElseThrow() : writer.sign(present, next, null);
+            return before.equals(Optional.of(next)) ? writer.signAgain(present.orElseThrow()) : writer.sign(present, next, null);
         });
     }
 
@@ -132,7 +133,7 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
             Optional<RelayDefinition> before =
                     present.map(one -> one.statement().relay());
             RelayDefinition next = change.apply(before);
-            return before.equals(Optional.of(next)) ? present.orElseThrow() : writer.sign(present, null, next);
+            return before.equals(Optional.of(next)) ? writer.signAgain(present.orElseThrow()) : writer.sign(present, null, next);
         });
     }
 
@@ -179,7 +180,8 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
                     throw new CommandException(
                             MessageCode.DEFINITION_REFUSED, name + " is too long, or has another name");
                 }
-                changed |= !present.map(SignedDefinition::bytes).equals(Optional.of(wanted.bytes()));
+                requireAcceptable(wanted);
+                changed |= present.filter(one -> one.statement().isSameAs(wanted.statement())).isEmpty();
                 DefineReply reply = writer.send(wanted, replaces);
                 if (reply.refusal() != null) {
                     throw new CommandException(MessageCode.DEFINITION_REFUSED, reply.refusal());
@@ -196,6 +198,31 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
         }
         throw new CommandException(
                 MessageCode.OUTCOME_UNKNOWN, "no leader has confirmed the definition " + name + " in time");
+    }
+
+    /** A definition that the members refuse would still replace the good one in the ledger. */
+    private void requireAcceptable(SignedDefinition definition) {
+        String name = definition.statement().name();
+        if (notStored.contains(name)) {
+            requireAccepted(name);
+        }
+        Optional<String> distrust;
+        try {
+            distrust = currentTrust().distrust(definition);
+        } catch (MemberFaultException e) {
+            throw new CommandException(e.fault(), e.getMessage(), e);
+        }
+        if (distrust.isPresent()) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "the members would not accept a definition from this member: " + distrust.get(),
+                    "Check this member's clock and certificate, or run the command on another member.");
+        }
+    }
+
+    private DefinitionTrust currentTrust() throws MemberFaultException {
+        return new DefinitionTrust(
+                settings.clusterId(), member.group().voters(), PemFiles.certificates(settings.tls().ca()), Set.copyOf(certificates.revoked()));
     }
 
     private void requireAccepted(String name) {
@@ -258,7 +285,7 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
         }
         boolean changed = false;
         for (Definition one : now.values()) {
-            if (all || notStored.remove(one.name()) || !one.equals(before.get(one.name()))) {
+            if (all || notStored.contains(one.name()) || !one.equals(before.get(one.name()))) {
                 changed |= judge(one);
             }
         }
@@ -278,11 +305,7 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
         if (source.equals(trustSource)) {
             return false;
         }
-        trust = new DefinitionTrust(
-                settings.clusterId(),
-                voters,
-                PemFiles.certificates(settings.tls().ca()),
-                Set.copyOf(certificates.revoked()));
+        trust = currentTrust();
         trustSource = source;
         return true;
     }
@@ -294,23 +317,29 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
         toSignAgain.remove(name);
         if (present.filter(one -> one.bytes().equals(entry.signed())).isPresent()) {
             trust.distrust(present.get()).ifPresent(why -> toSignAgain.add(name));
-            problems.remove(name);
+            forgetProblem(name);
             return false;
         }
         String refusal;
+        boolean unwritten = false;
         try {
             SignedDefinition offered = SignedDefinition.read(entry.signed());
-            refusal = trust.refusal(name, offered, present).orElse(null);
+            refusal = trust.refusal(entry, offered, present).orElse(null);
             if (refusal == null) {
                 accepted.store(offered);
-                problems.remove(name);
-                return true;
+                forgetProblem(name);
+                return present.filter(one -> one.statement().isSameAs(offered.statement())).isEmpty();
             }
         } catch (IllegalArgumentException e) {
             refusal = "it has no valid signature, or a setting that this version of raftkms does not accept";
         } catch (IOException e) {
-            notStored.add(name);
+            unwritten = true;
             refusal = "writing it to data/definitions failed: " + PlainCause.of(e);
+        }
+        if (unwritten) {
+            notStored.add(name);
+        } else {
+            notStored.remove(name);
         }
         String problem =
                 MessageCode.DEFINITION_NOT_ACCEPTED + " this member has not accepted the " + entry + ": " + refusal;
@@ -320,21 +349,24 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
         return false;
     }
 
-    /** Only bytes that are both in the ledger and accepted are signed again, so this never brings back an older definition. */
+    /** What cannot be sent now is tried again at the next check. */
     private void signAgain() throws InterruptedException {
         for (String name : List.copyOf(toSignAgain)) {
             if (!isVoterWithKeys()) {
                 return;
             }
-            Optional<SignedDefinition> present = accepted.find(name);
-            DefinitionStatement statement = present.orElseThrow().statement();
-            SignedDefinition again = writer.sign(present, statement.chain(), statement.relay());
+            SignedDefinition again = writer.signAgain(accepted.find(name).orElseThrow());
             if (trust.distrust(again).isPresent()
                     || !writer.send(again, judgedIndex(name)).taken()) {
                 return;
             }
             toSignAgain.remove(name);
         }
+    }
+
+    private void forgetProblem(String name) {
+        problems.remove(name);
+        notStored.remove(name);
     }
 
     private boolean isVoterWithKeys() {
