@@ -9,6 +9,7 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
@@ -18,7 +19,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,14 +42,16 @@ import picocli.CommandLine.Parameters;
             ExitHelp.FILE + "a file cannot be read",
             ExitHelp.KEY + "the key is damaged or of an unsupported type",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "a chain exists with other values, another chain has its node, or the key was not pushed",
+            ExitHelp.REFUSED
+                    + "a chain exists with other values, another chain has its node, or the key was not pushed",
             ExitHelp.NO_LEADER_IN_TIME
         })
 public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Result> {
     @Parameters(
             paramLabel = "ID",
             arity = "0..*",
-            description = "The chain id, exactly as in the genesis file. With --from: the chains to take; default: all.")
+            description =
+                    "The chain id, exactly as in the genesis file. With --from: the chains to take; default: all.")
     private List<String> ids = List.of();
 
     @Option(
@@ -90,6 +92,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         settings.check(this);
         require(from != null || ids.size() == 1, "give one chain id, or --from");
         require(from != null || key.isGiven(), "give --key or --public-key");
+        require(key.threshold() == null || key.threshold() >= 2, "--threshold is at least 2");
         require(!key.isGiven() || ids.size() == 1, "with --from, --key and --public-key need one chain id");
     }
 
@@ -125,7 +128,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         }
         for (Added one : result.chains()) {
             String state = one.already() ? " is defined already" : dryRun() ? " would be added" : " is added";
-            out.println(one.chain().id() + state
+            out.println(one.chain().id()
+                    + state
                     + (one.next() == null
                             ? ". Its key is enrolled."
                             : ". The cluster does not sign for it until the take-over."));
@@ -240,8 +244,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         // A relay takes the place of a signer on the node's host, so the node can keep its port.
         List<ValidatorAddress.Tcp> local = onLoopback(old);
         if (local.size() == 1 && settings.firstRelay().isPresent()) {
-            draft.relays =
-                    List.of(new RelayNode(settings.firstRelay().get(), local.get(0).port()));
+            draft.relays = List.of(
+                    new RelayNode(settings.firstRelay().get(), local.get(0).port()));
         }
         return draft.definition();
     }
@@ -257,7 +261,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");
         }
         Optional<KeyReport> enrolled = known.enrolled(wanted);
-        boolean sealed = enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
+        boolean sealed =
+                enrolled.filter(one -> one.state().equals(KeyReport.SEALED)).isPresent();
         if (sealed) {
             notes.add("Its key stays sealed. Run the take-over on the leader.");
         }

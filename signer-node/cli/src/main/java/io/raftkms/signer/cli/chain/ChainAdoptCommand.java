@@ -124,7 +124,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         for (Adopted one : result.chains()) {
             String id = one.chain().id();
             if (one.already()) {
-                out.println(id + (one.chain().removed() ? " was removed from the cluster." : " is in the cluster already."));
+                out.println(id
+                        + (one.chain().removed() ? " was removed from the cluster." : " is in the cluster already."));
             } else {
                 out.println(id + (dryRun() ? " would move into the cluster." : " is in the cluster now."));
             }

@@ -1,6 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
@@ -8,6 +9,7 @@ import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.ChainsFile;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.service.api.ChainDefinition;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -16,8 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.raftkms.consensus.message.CommandException.Failure;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

@@ -81,9 +81,7 @@ public final class ChainClient {
             return;
         }
         connection.onLeader(
-                AdminRoute.FIRST_UPGRADE,
-                new UpgradeRequest(),
-                file -> "raftkms cluster finalize-upgrade -c " + file);
+                AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), file -> "raftkms cluster finalize-upgrade -c " + file);
         long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
         // A follower applies the upgrade after the leader.
         while (definitions().upgradeDue() && System.nanoTime() - deadline < 0) {

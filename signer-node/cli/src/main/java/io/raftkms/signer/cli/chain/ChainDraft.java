@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.signer.service.api.ChainDefinition;
 import java.util.List;
+
 /** The settings of a chain while a command changes them one by one. Only {@link #definition} checks them. */
 final class ChainDraft {
     private final ChainDefinition origin;

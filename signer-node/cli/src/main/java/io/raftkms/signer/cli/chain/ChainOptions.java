@@ -3,13 +3,13 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import picocli.CommandLine.Option;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
@@ -102,12 +102,16 @@ final class ChainOptions {
 
     /** The name of the first relay that is given. */
     Optional<String> firstRelay() {
-        return orEmpty(relays).stream().map(relay -> relay.replaceFirst(":.*", "")).findFirst();
+        return orEmpty(relays).stream()
+                .map(relay -> relay.replaceFirst(":.*", ""))
+                .findFirst();
     }
 
     /** Whether an option names the address of a node, which only one chain can have. */
     boolean namesAddress() {
-        return validators != null || rpc != null || (relays != null && relays.stream().anyMatch(relay -> relay.contains(":")));
+        return validators != null
+                || rpc != null
+                || (relays != null && relays.stream().anyMatch(relay -> relay.contains(":")));
     }
 
     /**

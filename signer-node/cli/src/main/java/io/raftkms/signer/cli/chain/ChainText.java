@@ -5,6 +5,7 @@ import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 
 /** A chain's definition as text: its TOML, the difference to another definition, and the lines for its nodes. */
 final class ChainText {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+
 /**
  * One chain in {@code chain list} and {@code chain show}.
  *
@@ -76,11 +77,20 @@ public record ChainView(
             }
         }
         return new ChainView(
-                id, definedIn, line == null ? "unknown" : line.state(), chain, line, with, unusable, without, unreachable);
+                id,
+                definedIn,
+                line == null ? "unknown" : line.state(),
+                chain,
+                line,
+                with,
+                unusable,
+                without,
+                unreachable);
     }
 
     /** A member can have a share file without a share, which a repair fills. */
     private static boolean lacksShare(MemberFacts member, MemberFacts.Key key) {
-        return member.shares().stream().anyMatch(share -> share.publicKey().equals(key.publicKey()) && share.index() == 0);
+        return member.shares().stream()
+                .anyMatch(share -> share.publicKey().equals(key.publicKey()) && share.index() == 0);
     }
 }

@@ -63,7 +63,15 @@ public final class GivenKey implements AutoCloseable {
 
     /** @param seed belongs to the result */
     public static GivenKey whole(SecretSeed seed) {
-        return new GivenKey(seed.publicKey(), null, Optional.of(seed), Optional.empty(), false);
+        return whole(seed, null);
+    }
+
+    /**
+     * @param seed belongs to the result
+     * @param threshold null unless the key is to be split
+     */
+    public static GivenKey whole(SecretSeed seed, Integer threshold) {
+        return new GivenKey(seed.publicKey(), threshold, Optional.of(seed), Optional.empty(), false);
     }
 
     /**

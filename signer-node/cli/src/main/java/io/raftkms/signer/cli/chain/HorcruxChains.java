@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+
 /**
  * The chains in the home of a Horcrux 3 cosigner, for {@code chain add --from}: one for each key file. Horcrux does not record
  * which node is on which chain, so the nodes are taken only from a home with one chain.

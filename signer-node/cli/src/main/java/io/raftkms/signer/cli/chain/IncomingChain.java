@@ -4,6 +4,7 @@ import io.raftkms.signer.service.api.FileChain;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
+
 /**
  * A chain that {@code chain add} is to prepare, as the options or the files of the old signer describe it.
  *

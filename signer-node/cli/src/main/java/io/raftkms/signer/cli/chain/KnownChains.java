@@ -3,14 +3,18 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RelayDefinition;
+import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
@@ -29,7 +33,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
-import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 
 /**
  * All chains as a command found them at its start: those that the cluster defines, and those that are only in the files of
@@ -42,6 +45,7 @@ final class KnownChains {
      */
     private static final int FIRST_RELAY_PORT = 27_101;
 
+    private final MemberConnection connection;
     private final Configuration file;
     private final DefinitionsReport definitions;
     private final ClusterReport status;
@@ -51,12 +55,17 @@ final class KnownChains {
 
     private final Set<Integer> portsInFiles = new HashSet<>();
 
+    /** Read on first use. */
+    private LedgerReport ledger;
+
     KnownChains(ChainClient cluster) {
+        this.connection = cluster.connection();
         this.file = cluster.connection().configuration();
         this.definitions = cluster.definitions();
         this.status = cluster.connection().status();
         definitions.chains().forEach(chain -> planned.put(chain.id(), chain));
-        file.validators().forEach(node -> addDirect(node.chainId(), node.address().toString()));
+        file.validators()
+                .forEach(node -> addDirect(node.chainId(), node.address().toString()));
         status.answering().stream()
                 .flatMap(member -> member.facts().links().stream())
                 .forEach(link -> addDirect(link.chainId(), link.validator()));
@@ -102,8 +111,7 @@ final class KnownChains {
 
     /** Whether the cluster does not define the chain, and a member's file has a key for it. */
     boolean isOnlyInFiles(String id) {
-        return !planned.containsKey(id)
-                && (!file.keysOf(id).isEmpty() || !keys(id).isEmpty());
+        return !planned.containsKey(id) && (!file.keysOf(id).isEmpty() || !keys(id).isEmpty());
     }
 
     /** @throws CommandException if a definition would replace the settings in the members' files */
@@ -146,9 +154,12 @@ final class KnownChains {
                 .iterator();
     }
 
-    /** The chain's key in the ledger; empty if it is not enrolled. */
+    /** The chain's key in the ledger; empty if it is not enrolled. The status would leave out the key of a removed chain. */
     Optional<KeyReport> enrolled(ChainDefinition chain) {
-        return status.keys().stream()
+        if (ledger == null) {
+            ledger = connection.ledger();
+        }
+        return ledger.keys().stream()
                 .filter(key ->
                         key.chainId().equals(chain.id()) && key.publicKey().equals(chain.publicKey()))
                 .findFirst();
@@ -163,7 +174,7 @@ final class KnownChains {
         List<String> warnings = new ArrayList<>();
         for (RelayNode node : chain.relays()) {
             if (definitions.relay(node.relay()).map(RelayDefinition::removed).orElse(true)) {
-                warnings.add("The cluster has not admitted a relay " + node.relay() + ". docs/relay.md has the steps.");
+                warnings.add("The cluster has not admitted a relay " + node.relay() + ". " + howToAdmit(node.relay()));
             }
         }
         if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
@@ -179,6 +190,15 @@ final class KnownChains {
         return warnings;
     }
 
+    private String howToAdmit(String relay) {
+        if (status.relays().stream().anyMatch(heard -> heard.name().equals(relay))) {
+            return "It runs with a certificate, and gets this chain only after its key is admitted. On its host,"
+                    + " `raftkms config check relay.toml` prints the command.";
+        }
+        return "Create it on the node's host: "
+                + connection.get(AdminRoute.RELAYS).initCommand(relay);
+    }
+
     private void addDirect(String chainId, String address) {
         if (!planned.containsKey(chainId)) {
             ChainChanges.node(address).ifPresent(node -> nodesInFiles.put(node, chainId));
@@ -190,7 +210,9 @@ final class KnownChains {
         if (ValidatorAddress.parse(link.validator(), file.home()).orElse(null) instanceof ValidatorAddress.Tcp node
                 && SocketAddressText.isLoopback(node.host())) {
             portsInFiles.add(node.port());
-            if (definition(link.chainId()).map(chain -> chain.relays().isEmpty()).orElse(true)) {
+            if (definition(link.chainId())
+                    .map(chain -> chain.relays().isEmpty())
+                    .orElse(true)) {
                 nodesInFiles.put(ChainChanges.node(relay, node.port()), link.chainId());
             }
         }

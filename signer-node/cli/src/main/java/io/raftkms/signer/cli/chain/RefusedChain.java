@@ -1,10 +1,10 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import java.util.List;
 import java.util.Optional;
-import io.raftkms.consensus.message.CommandException.Failure;
 
 /**
  * A chain that a command for several chains has left out. One chain's problem does not hold up the others.

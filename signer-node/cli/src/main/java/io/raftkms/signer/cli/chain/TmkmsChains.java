@@ -2,21 +2,26 @@ package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.KeySettings;
+import io.raftkms.signer.config.KeySettings.DeviceSettings;
+import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.service.api.FileChain;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.SecretFile;
+import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import io.raftkms.signer.config.ChainSettings.TmkmsState;
-import io.raftkms.signer.config.KeySettings.DeviceSettings;
-import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 
 /** The chains of a tmkms.toml, for {@code chain add --from}. It opens no device, because tmkms may be using it. */
 final class TmkmsChains {
@@ -39,13 +44,15 @@ final class TmkmsChains {
         Configuration file = read.configuration();
         List<String> notes = new ArrayList<>();
         if (file.keysOf(chain.id()).stream().anyMatch(DeviceSettings.class::isInstance)) {
-            notes.add("Its key is in a device. Copy the device's table under [providers] into each member's raftkms.toml,"
-                    + " without chain_ids, and reload.");
+            notes.add(
+                    "Its key is in a device. Copy the device's table under [providers] into each member's raftkms.toml,"
+                            + " without chain_ids, and reload.");
         }
         if (chain.commits().stream()
                 .flatMap(commits -> commits.addresses().stream())
                 .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            notes.add("An rpc address with a path or a user name was left out. Put it into each member's raftkms.toml.");
+            notes.add(
+                    "An rpc address with a path or a user name was left out. Put it into each member's raftkms.toml.");
         }
         List<String> sockets = file.validators().stream()
                 .filter(node -> node.chainId().equals(chain.id()) && node.address() instanceof ValidatorAddress.Unix)
@@ -59,7 +66,13 @@ final class TmkmsChains {
     private GivenKey key(String id) {
         KeySettings key = read.configuration().keysOf(id).get(0);
         if (key instanceof SoftsignSettings file) {
-            return GivenKey.ofFile(file.path(), threshold);
+            return keyIn(file);
+        }
+        if (key instanceof DeviceSettings && threshold != null) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "its key is in a device, and cannot be split",
+                    "Run this command again for this chain alone, without --threshold.");
         }
         if (key instanceof DeviceSettings device && device.publicKey().isPresent()) {
             return GivenKey.named(device.publicKey().get(), null);
@@ -68,6 +81,27 @@ final class TmkmsChains {
                 MessageCode.DEFINITION_REFUSED,
                 "the file does not say which public key " + key.name() + " has",
                 "Run this command again for this chain alone, with its id and --public-key.");
+    }
+
+    /** Reads the key as a start with this configuration would. */
+    private GivenKey keyIn(SoftsignSettings file) {
+        SecretSeed seed;
+        try {
+            seed = new SoftsignKeyFile(SecretFile.ofThisProcess())
+                    .readUnchecked(file.path(), file.format(), file.passphraseFile());
+        } catch (KeyFaultException e) {
+            throw new CommandException(List.of(e.failure()));
+        }
+        ConsensusPublicKey found = seed.publicKey();
+        if (!file.publicKey().orElse(found).equals(found)) {
+            seed.destroy();
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    file.path() + " has the key " + found.hex() + ", but public_key is "
+                            + file.publicKey().orElseThrow().hex(),
+                    "Correct path or public_key in the file.");
+        }
+        return GivenKey.whole(seed, threshold);
     }
 
     /** One of two files can be an old copy, so neither is chosen then. */

@@ -125,7 +125,10 @@ public final class ConfigurationOption {
                     .orElseThrow(() -> new CommandException(
                             MessageCode.CONFIGURATION_MISSING,
                             "no " + String.join(" or ", ConfigurationLocation.NAMES) + " in " + environment.directory()
-                                    + environment.packagedHome().map(home -> " or in " + home).orElse("")
+                                    + environment
+                                            .packagedHome()
+                                            .map(home -> " or in " + home)
+                                            .orElse("")
                                     + ", and neither " + String.join(" nor ", ConfigurationLocation.VARIABLES)
                                     + " is set"));
         } catch (InvalidPathException e) {

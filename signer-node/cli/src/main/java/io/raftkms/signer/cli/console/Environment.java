@@ -1,10 +1,10 @@
 package io.raftkms.signer.cli.console;
 
-import java.util.Optional;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What commands get from outside of the program.

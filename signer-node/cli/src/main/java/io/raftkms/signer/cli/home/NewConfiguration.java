@@ -51,7 +51,8 @@ public final class NewConfiguration {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
         if (cluster.chainId() == null) {
-            return toml.append("# The cluster defines the chains: see docs/chains.md.\n").toString();
+            return toml.append("# The cluster defines the chains: see docs/chains.md.\n")
+                    .toString();
         }
         if (self.id().isWitness()) {
             appendOfWitness(toml, List.of(cluster.chainId()));

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.init;
 
-import java.util.Objects;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -32,6 +31,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Mixin;
@@ -48,7 +48,8 @@ public abstract class NewClusterCommand extends BaseCommand {
     @Option(
             names = "--chain-id",
             paramLabel = "ID",
-            description = "The chain to sign on. Leave it out of `cluster init` to add all chains later with `chain add`.")
+            description =
+                    "The chain to sign on. Leave it out of `cluster init` to add all chains later with `chain add`.")
     private String chainId;
 
     @Option(
@@ -150,7 +151,8 @@ public abstract class NewClusterCommand extends BaseCommand {
         byte[] suffix = new byte[4];
         environment.random().nextBytes(suffix);
         ClusterPlan plan = new ClusterPlan(
-                Objects.requireNonNullElse(chainId, "raftkms") + "-" + HexFormat.of().formatHex(suffix),
+                Objects.requireNonNullElse(chainId, "raftkms") + "-"
+                        + HexFormat.of().formatHex(suffix),
                 chainId,
                 MemberPlans.of(members, this),
                 validators,

@@ -7,8 +7,8 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
 import io.raftkms.signer.cli.Program;
-import io.raftkms.signer.cli.relay.RelayCommand;
 import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.relay.RelayCommand;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,6 +46,17 @@ class OddInputTest {
             "audit export HOME/data/audit",
             "audit verify HOME/data/audit",
             "bench --listen unix://HOME/none/socket --chain-id chain-1",
+            "chain add chain-2 --key CLUSTER/key --relay node -c HOME/raftkms.toml",
+            "chain adopt chain-1 -c HOME/raftkms.toml",
+            "chain apply NEW -c HOME/raftkms.toml",
+            "chain export -c HOME/raftkms.toml",
+            "chain list -c HOME/raftkms.toml",
+            "chain push chain-1 -c HOME/raftkms.toml",
+            "chain remove chain-1 -c HOME/raftkms.toml",
+            "chain rename chain-1 chain-2 -c HOME/raftkms.toml",
+            "chain set chain-1 --max-height 5 -c HOME/raftkms.toml",
+            "chain show chain-1 -c HOME/raftkms.toml",
+            "chain take-over chain-1 -c HOME/raftkms.toml",
             "cluster add d=127.0.0.1:11930 --ca CLUSTER/ca --out NEW -c HOME/raftkms.toml",
             "cluster cert install NEW -c HOME/raftkms.toml",
             "cluster cert new-ca --ca CLUSTER/ca --out NEW",

@@ -1,26 +1,27 @@
 package io.raftkms.signer.service.member;
 
+import static io.raftkms.signer.service.member.StatusScene.CHAIN;
+import static io.raftkms.signer.service.member.StatusScene.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.chain.ChainClient;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.member.StatusScene.Run;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.io.TempDir;
-import static io.raftkms.signer.service.member.StatusScene.CHAIN;
-import static io.raftkms.signer.service.member.StatusScene.soon;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.raftkms.signer.service.member.StatusScene.Run;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** An operator defines chains with the real commands, on real members. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
@@ -44,14 +45,15 @@ class ChainCommandsTest {
         scene.works("softsign keygen two.key");
         String add = "chain add two --key two.key --relay host --yes";
         scene.stop("c");
-        soon().until(() -> List.of("a", "b").contains(String.valueOf(scene.report("a").leader()))
-                && scene.report("a").health().healthy());
+        soon().until(() ->
+                List.of("a", "b").contains(String.valueOf(scene.report("a").leader()))
+                        && scene.report("a").health().healthy());
 
         assertThat(works(add + " --dry-run")).contains("two would be added", "nothing was changed");
         assertThat(works("chain list")).doesNotContain("two");
         assertThat(works(add))
                 .contains("two is added", "priv_validator_laddr = \"tcp://127.0.0.1:27101\"")
-                .contains("raftkms chain take-over two -c " + scene.file("a"), "has not admitted a relay host");
+                .contains("raftkms chain take-over two -c " + scene.file("a"), "raftkms relay init host --member ");
         soon().untilAsserted(() -> assertThat(works("chain list"))
                 .containsPattern("(?m)^two +prepared +cluster +a,b +host:27101$")
                 .containsPattern("(?m)^" + CHAIN + " .* file +a,b ")
@@ -65,14 +67,18 @@ class ChainCommandsTest {
 
         String other = refused(add + " --guess-votes --max-height 9", 22);
         assertThat(other).contains("two exists with other settings");
-        scene.follow(other.lines().filter(line -> line.contains("chain set")).findFirst().orElseThrow());
+        scene.follow(other.lines()
+                .filter(line -> line.contains("chain set"))
+                .findFirst()
+                .orElseThrow());
         assertThat(works("chain show two")).contains("guess_votes = true", "max_height = \"9\"");
-        assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("cannot be changed");
+        assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520", "cannot be changed");
 
         String three = "chain add three --public-key " + KEY_1;
         assertThat(refused(three, 2)).contains("--relay NAME, or --validator");
         assertThat(refused(three + " --relay host:27101", 22)).contains("belongs to the node of two");
-        String nodeInFile = scene.configuration("a").validators().get(0).address().toString();
+        String nodeInFile =
+                scene.configuration("a").validators().get(0).address().toString();
         assertThat(refused(three + " --validator " + nodeInFile, 22)).contains("belongs to the node of " + CHAIN);
         assertThat(refused(three + " --relay host --rpc http://user:hunter2@node:1", 2))
                 .doesNotContain("hunter2");
@@ -98,7 +104,8 @@ class ChainCommandsTest {
         works("chain set one --no-raw-bytes --no-rpc --no-relay --guess-votes");
         works("chain set two --no-validator --relay r:1 --no-max-height");
         assertThat(works("chain export")).doesNotContain("raw_bytes", "rpc", "validators", "max_height", "s:1");
-        assertThat(refused("chain apply chains.toml", 22)).contains("RK-2540", "- guess_votes = true");
+        assertThat(refused("chain apply chains.toml", 22))
+                .contains("RK-2540", "there is no terminal to ask on, and --yes was not given", "- guess_votes = true");
         assertThat(works("chain apply chains.toml --dry-run")).contains("+ max_height = \"7\"");
         // The first chain of the file needs the port that the second one frees.
         assertThat(apply(exported).out()).contains("Changed 2 chains.");
@@ -137,17 +144,41 @@ class ChainCommandsTest {
         scene.signsAgain(4, 5);
         assertThat(works("chain adopt")).contains("is in the cluster already", "Keep the table of its key");
 
-        scene.edit(text -> text.replaceAll("(?s)\\[\\[chain]].*(?=\\[\\[providers)", "")
-                .replaceAll("chain_ids = .*\n", ""));
+        scene.edit(text ->
+                text.replaceAll("(?s)\\[\\[chain]].*(?=\\[\\[providers)", "").replaceAll("chain_ids = .*\n", ""));
         scene.reload();
         scene.signsAgain(6, 7);
         assertThat(works("chain list")).containsPattern(CHAIN + " +signing +cluster +a,b,c ");
     }
 
     @Test
+    void anAddedChainSignsOnlyAfterTheTakeOverAndStaysSealedWhenItIsAddedAgain() throws Exception {
+        scene = new StatusScene(directory, 1, "");
+        String node = scene.configuration("a").validators().get(0).address().toString();
+        scene.edit(text -> text.substring(0, text.indexOf("[[chain]]")));
+        scene.start();
+        String add = "chain add " + CHAIN + " --key key --yes --validator " + node;
+
+        works(add);
+        assertThat(scene.report("a").chain(CHAIN).orElseThrow().links()).isEmpty();
+        works("chain take-over " + CHAIN + " --new-chain --old-signer-stopped --no-wait");
+        scene.startNode();
+        scene.signsAgain(1, 3);
+        assertThat(works(add)).contains("Its key is enrolled").doesNotContain("take-over");
+
+        works("chain remove " + CHAIN + " --yes");
+        assertThat(works(add)).contains(CHAIN + " is added", "Its key stays sealed");
+        assertThat(scene.key().sealed()).isTrue();
+    }
+
+    @Test
     void allChainsOfTmkmsArePreparedAndTheOthersAreNamed() throws Exception {
         scene = new StatusScene(directory, 1, "").start();
-        scene.works("softsign keygen old.key");
+        scene.works("softsign keygen plain.key");
+        Path passphrase = Files.writeString(directory.resolve("words"), "a long passphrase for the test");
+        Files.setPosixFilePermissions(passphrase, PosixFilePermissions.fromString("rw-------"));
+        scene.works("softsign encrypt --passphrase-file " + passphrase + " " + directory.resolve("plain.key") + " "
+                + directory.resolve("old.key"));
         Path state = Files.writeString(directory.resolve("hub.json"), "{}");
         Files.writeString(directory.resolve("tmkms.toml"), """
                 [[chain]]
@@ -167,11 +198,18 @@ class ChainCommandsTest {
                 [[providers.softsign]]
                 chain_ids = ["hub", "zone"]
                 path = "old.key"
+                passphrase_file = "words"
                 [[providers.ledgertm]]
                 chain_ids = ["hsm"]
                 """.formatted(state));
 
         assertThat(refused("chain add --from tmkms.toml --dry-run", 22)).contains("cannot name a socket");
+        assertThat(refused("chain add hsm --from tmkms.toml --threshold 2", 22)).contains("cannot be split");
+        Files.writeString(
+                directory.resolve("wrong.toml"),
+                Files.readString(directory.resolve("tmkms.toml"))
+                        .replace("path = ", "public_key = \"" + KEY_1 + "\"\npath = "));
+        assertThat(refused("chain add hub --from wrong.toml --yes", 22)).contains("but public_key is " + KEY_1);
         Run run = run("chain add --from tmkms.toml --relay host --yes");
 
         assertThat(run.exitCode()).isEqualTo(22);
@@ -186,8 +224,10 @@ class ChainCommandsTest {
     void eachCosignerOfHorcruxGivesItsOwnShardToItsOwnMember() throws Exception {
         scene = new StatusScene(directory, 3, "").start();
         List<String> members = List.of("a", "b", "c");
+        String printed = "";
         for (int i = 1; i <= 3; i++) {
-            Path home = Files.createDirectories(directory.resolve("cosigner_" + i + "/state")).getParent();
+            Path home = Files.createDirectories(directory.resolve("cosigner_" + i + "/state"))
+                    .getParent();
             for (String file : List.of("horcrux-1_shard.json", "state/horcrux-1_share_sign_state.json")) {
                 try (InputStream in = getClass().getResourceAsStream("/horcrux/cosigner_" + i + "/" + file)) {
                     Files.copy(in, home.resolve(file));
@@ -205,20 +245,22 @@ class ChainCommandsTest {
                     debugAddr: ""
                     """.replace("\n", "\r\n"));
             String member = members.get(i - 1);
-            assertThat(scene.works("chain add --from " + home + " --yes -c " + scene.file(member)))
+            printed = scene.works("chain add --from " + home + " --yes -c " + scene.file(member));
+            assertThat(printed)
                     .contains("take-over horcrux-1 --state " + home.resolve("state/horcrux-1_share_sign_state.json"));
             soon().until(() -> members.stream()
                     .allMatch(one -> scene.run("chain show horcrux-1 -c " + scene.file(one))
                             .out()
                             .contains("threshold = 2")));
             String holders = String.join(", ", members.subList(0, i));
-            soon().untilAsserted(
-                            () -> assertThat(works("chain show horcrux-1")).containsPattern("  key on +" + holders + "\n"));
+            soon().untilAsserted(() ->
+                    assertThat(works("chain show horcrux-1")).containsPattern("  key on +" + holders + "\n"));
         }
 
         soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
                 .contains("validators = [\"tcp://127.0.0.1:4\"]")
                 .doesNotContain("unusable"));
+        scene.works(printed.substring(printed.indexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
     }
 
     private Run apply(String toml) throws IOException {

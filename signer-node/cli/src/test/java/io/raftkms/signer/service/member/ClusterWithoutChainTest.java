@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.member;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Program;
@@ -15,12 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.io.TempDir;
-import picocli.CommandLine;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 /** A cluster begins without a chain, in the place of the packaged member, and gets its first chain by one command. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.admin;
 
-import java.util.Comparator;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.config.Configuration;
@@ -15,6 +14,7 @@ import io.raftkms.signer.signing.peer.PeerService;
 import io.vertx.ext.web.Router;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
