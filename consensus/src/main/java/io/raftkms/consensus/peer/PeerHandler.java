@@ -1,8 +1,8 @@
 package io.raftkms.consensus.peer;
 
-import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

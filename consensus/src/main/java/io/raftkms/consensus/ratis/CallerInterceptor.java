@@ -53,7 +53,8 @@ public final class CallerInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<X509Certificate> certificate = certificateOf(call);
-        // The peer port accepts self-signed certificates of relays. Whatever such a certificate says, it is no member's.
+        // The peer port accepts self-signed certificates of relays. Whatever such a certificate says, it is no
+        // member's.
         Optional<MemberId> caller = certificate
                 .filter(one -> !RelayIdentity.isSelfSigned(one))
                 .flatMap(one -> CertificateSubject.of(one).member());

@@ -1,11 +1,11 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostConnection;
+import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.consensus.tls.TlsMaterial.RevokedCertificates;
 import java.io.IOException;
@@ -241,7 +241,8 @@ public final class MemberTls implements MemberCertificates {
     /** As {@link #forChannelTo(MemberId)}, but it accepts only the certificate with this fingerprint. */
     public SslContext forChannelTo(MemberId member, String fingerprint) throws SSLException {
         Predicate<X509Certificate> accepted = ofMember(member::equals)
-                .and(certificate -> CertificateFacts.of(certificate).fingerprint().equals(fingerprint));
+                .and(certificate ->
+                        CertificateFacts.of(certificate).fingerprint().equals(fingerprint));
         return forChannel(keys, new ClusterTrust(() -> material, settings.clusterId(), clock, accepted, refused));
     }
 

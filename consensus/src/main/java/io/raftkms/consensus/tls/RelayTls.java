@@ -1,15 +1,15 @@
 package io.raftkms.consensus.tls;
 
-import io.raftkms.consensus.names.HostPort;
-import java.io.IOException;
-import java.time.Duration;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.tls.MemberTls.ClusterTrust;
 import io.raftkms.consensus.tls.MemberTls.ReplaceableKey;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.function.BiConsumer;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;

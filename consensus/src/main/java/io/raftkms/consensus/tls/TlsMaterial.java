@@ -1,7 +1,5 @@
 package io.raftkms.consensus.tls;
 
-import java.util.Comparator;
-import java.util.stream.Stream;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
@@ -26,6 +24,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -82,7 +82,8 @@ record TlsMaterial(
                 throws MemberFaultException;
     }
 
-    private static TlsMaterial read(MemberSettings.Tls files, Instant now, SubjectCheck subject) throws MemberFaultException {
+    private static TlsMaterial read(MemberSettings.Tls files, Instant now, SubjectCheck subject)
+            throws MemberFaultException {
         List<X509Certificate> authorities = authorities(files, now);
         List<X509Certificate> chain = PemFiles.certificates(files.certificate());
         PrivateKey key = PemFiles.privateKey(files.key());

@@ -1,16 +1,16 @@
 package io.raftkms.consensus.cluster;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import io.raftkms.consensus.tls.RelayIdentity;
-import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.peer.PeerHandler;
+import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**

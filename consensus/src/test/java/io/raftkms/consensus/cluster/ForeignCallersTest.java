@@ -1,16 +1,5 @@
 package io.raftkms.consensus.cluster;
 
-import io.raftkms.consensus.tls.PemFiles;
-import java.net.Socket;
-import java.security.MessageDigest;
-import java.security.Principal;
-import java.security.PrivateKey;
-import java.security.cert.X509Certificate;
-import java.util.HexFormat;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.X509ExtendedKeyManager;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
-import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,11 +13,18 @@ import io.raftkms.consensus.peer.PeerClients;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.PeerMethods;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.consensus.tls.RelayTls;
+import java.net.Socket;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -36,7 +32,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.X509ExtendedKeyManager;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -61,6 +59,8 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -179,8 +179,7 @@ class ForeignCallersTest {
     void selfSignedRelayConnectsOnlyWhenAdmittedAndThenOnlyForTheMethodsOfRelays() throws Exception {
         MemberSettings.Tls files =
                 cluster.authority.selfSigned(directory.resolve("own"), TestCluster.CLUSTER_ID, "relay:node");
-        assertStatus(
-                Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
+        assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
 
         admit(files);
         ManagedChannel peer = channel(files, member.peerPort());
@@ -194,7 +193,8 @@ class ForeignCallersTest {
             assertStatus(Status.Code.PERMISSION_DENIED, () -> call(peer, method));
         }
         assertStatus(
-                Status.Code.UNAVAILABLE, () -> requestVote(channel(files, member.raftPort()), member.id(), member.id()));
+                Status.Code.UNAVAILABLE,
+                () -> requestVote(channel(files, member.raftPort()), member.id(), member.id()));
     }
 
     @Test
@@ -218,16 +218,17 @@ class ForeignCallersTest {
                 new TestAuthority("other CA").issueRelay(directory.resolve("other"), "node", TestCluster.CLUSTER_ID);
         admit(files);
 
-        assertStatus(
-                Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
+        assertStatus(Status.Code.UNAVAILABLE, () -> call(channel(files, member.peerPort()), PeerMethods.RELAY_STATUS));
     }
 
     private static void admit(MemberSettings.Tls files) throws Exception {
-        byte[] key = PemFiles.certificates(files.certificate()).get(0).getPublicKey().getEncoded();
+        byte[] key =
+                PemFiles.certificates(files.certificate()).get(0).getPublicKey().getEncoded();
         cluster.handlers
                 .get(member.id())
                 .admitted
-                .add(HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(key)));
+                .add(HexFormat.of()
+                        .formatHex(MessageDigest.getInstance("SHA-256").digest(key)));
     }
 
     /** Shows the certificate of these files, and trusts the cluster's CA. */

@@ -1,6 +1,5 @@
 package io.raftkms.consensus.cluster;
 
-import java.util.List;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -17,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
+import java.util.List;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
@@ -81,13 +81,17 @@ final class TestAuthority {
                 .addExtension(
                         Extension.subjectAlternativeName,
                         false,
-                        new GeneralNames(new GeneralName(GeneralName.uniformResourceIdentifier, RelayIdentity.uriOf("chain-1"))))
+                        new GeneralNames(
+                                new GeneralName(GeneralName.uniformResourceIdentifier, RelayIdentity.uriOf("chain-1"))))
                 .build(new JcaContentSignerBuilder("SHA256withECDSA").build(own.getPrivate()))
                 .getEncoded();
         return new MemberSettings.Tls(
                 pem(directory.resolve("ca.pem"), "CERTIFICATE", certificate()),
                 pem(directory.resolve("own.pem"), "CERTIFICATE", certificate),
-                pem(directory.resolve("own.key"), "PRIVATE KEY", own.getPrivate().getEncoded()));
+                pem(
+                        directory.resolve("own.key"),
+                        "PRIVATE KEY",
+                        own.getPrivate().getEncoded()));
     }
 
     private MemberSettings.Tls issue(

@@ -1,14 +1,14 @@
 package io.raftkms.signer.config;
 
-import java.util.ArrayList;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.Section.Entry;
 import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Table;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;

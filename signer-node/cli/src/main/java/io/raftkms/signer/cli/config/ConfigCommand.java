@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.config;
 
-import java.util.Optional;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
@@ -26,6 +25,7 @@ import io.raftkms.signer.config.ConfigurationReading.Spot;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -150,7 +150,8 @@ public final class ConfigCommand extends CommandGroup {
                 return refuse(found.faults(), checked);
             }
             result.print(checked, out -> {
-                out.println(file + " is valid: a relay; " + Text.counted(found.nodes().size(), "validator node"));
+                out.println(file + " is valid: a relay; "
+                        + Text.counted(found.nodes().size(), "validator node"));
                 relay.notices().forEach(notice -> out.println(text(file, notice)));
                 found.warnings().forEach(one -> out.println("warning: " + one));
                 admission.ifPresent(out::println);

@@ -128,8 +128,7 @@ public final class ConfiguredFiles {
             if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(
                         e.fault(),
-                        "the consensus key of " + chainsOf(file.chainIds()) + ", " + file.path()
-                                + ", does not exist",
+                        "the consensus key of " + chainsOf(file.chainIds()) + ", " + file.path() + ", does not exist",
                         "raftkms softsign import priv_validator_key.json " + Text.shellWord(file.path())));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && file.passphraseFile().isEmpty()) {

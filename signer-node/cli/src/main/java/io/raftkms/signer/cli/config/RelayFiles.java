@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.config;
 
-import io.raftkms.signer.signing.reason.ReasonCode;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -22,6 +21,7 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.link.LinkMode;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -57,7 +57,8 @@ public record RelayFiles(
             return Optional.empty();
         }
         ConfigurationReading reading = ConfigurationFile.readEither(file);
-        if (reading instanceof ConfigurationReading.Invalid invalid && reading.equals(ConfigurationFile.readRelay(file))) {
+        if (reading instanceof ConfigurationReading.Invalid invalid
+                && reading.equals(ConfigurationFile.readRelay(file))) {
             throw new CommandException(Problem.failures(file, invalid.problems()));
         }
         return reading instanceof ConfigurationReading.OfRelay relay
@@ -82,18 +83,20 @@ public record RelayFiles(
             if (why.code() == ReasonCode.RELAY_LACKS_CHAIN) {
                 faults.add(RelayProcess.lacksChain(identity, chain, configuration));
             } else {
-                warnings.add("with the chains that the relay knew last, " + chain + " is not served: " + why.sentence());
+                warnings.add(
+                        "with the chains that the relay knew last, " + chain + " is not served: " + why.sentence());
             }
         });
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
-        Stream.concat(configuration.validators().stream(), plan.nodes().stream()).forEach(node -> {
-            RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
-            try {
-                node.link(identityKeys, LinkMode.ALL, true).identity().ifPresent(IdentityKey::destroy);
-            } catch (KeyFaultException e) {
-                faults.add(e.failure());
-            }
-        });
+        Stream.concat(configuration.validators().stream(), plan.nodes().stream())
+                .forEach(node -> {
+                    RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
+                    try {
+                        node.link(identityKeys, LinkMode.ALL, true).identity().ifPresent(IdentityKey::destroy);
+                    } catch (KeyFaultException e) {
+                        faults.add(e.failure());
+                    }
+                });
         return new RelayFiles(
                 Optional.of(tls),
                 plan.nodes(),

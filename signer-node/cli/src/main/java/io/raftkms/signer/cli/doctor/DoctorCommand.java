@@ -1,11 +1,10 @@
 package io.raftkms.signer.cli.doctor;
 
-import io.raftkms.signer.config.RelayConfiguration;
-import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -23,6 +22,7 @@ import io.raftkms.signer.cli.doctor.PeerChecks.Profile;
 import io.raftkms.signer.cli.doctor.PeerChecks.WrongHostCheck;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
 import java.io.PrintWriter;

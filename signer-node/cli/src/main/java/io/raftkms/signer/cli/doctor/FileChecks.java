@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.doctor;
 
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -23,6 +22,7 @@ import io.raftkms.signer.config.DiskSettings;
 import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;

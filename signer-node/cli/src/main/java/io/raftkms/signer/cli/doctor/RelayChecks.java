@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.doctor;
 
-import java.util.stream.Collectors;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -24,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Checks a relay: its files, a handshake with each member, and what the running process says about itself. */
@@ -90,7 +90,9 @@ final class RelayChecks {
                             "the certificate of " + member + " is not trusted: " + PlainCause.of(e),
                             "compare the address and tls/ca.pem with those of the members")
                     : Finding.warn(
-                            "member", member + " has not accepted this relay: " + PlainCause.of(e), advice(tls.identity()));
+                            "member",
+                            member + " has not accepted this relay: " + PlainCause.of(e),
+                            advice(tls.identity()));
         }
     }
 
@@ -116,7 +118,12 @@ final class RelayChecks {
         }
         findings.add(
                 state.notReady() == null
-                        ? Finding.pass("relay", "ready, with " + Text.counted(state.links().size(), "link") + state.links().stream().map(link -> "\n" + link).collect(Collectors.joining()))
+                        ? Finding.pass(
+                                "relay",
+                                "ready, with " + Text.counted(state.links().size(), "link")
+                                        + state.links().stream()
+                                                .map(link -> "\n" + link)
+                                                .collect(Collectors.joining()))
                         : Finding.fail("relay", "not ready: " + state.notReady(), null));
         state.warnings().forEach(warning -> findings.add(Finding.warn("relay", warning, null)));
     }

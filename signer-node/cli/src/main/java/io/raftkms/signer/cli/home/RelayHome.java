@@ -1,13 +1,13 @@
 package io.raftkms.signer.cli.home;
 
-import io.raftkms.consensus.tls.PinnedAuthorities;
-import io.raftkms.consensus.storage.DurableFiles;
-import java.nio.charset.StandardCharsets;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.consensus.tls.PinnedAuthorities;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.cli.home.NewFiles.StagedDirectory;
 import io.raftkms.signer.config.RelayConfiguration;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

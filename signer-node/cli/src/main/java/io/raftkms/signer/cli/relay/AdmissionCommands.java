@@ -61,7 +61,8 @@ final class AdmissionCommands {
 
         @Override
         protected void print(Invitation invitation, PrintWriter out) {
-            out.println("Open these members' ports to the node's host, and run there, as root for the packaged service:");
+            out.println(
+                    "Open these members' ports to the node's host, and run there, as root for the packaged service:");
             out.println("  " + invitation.command());
         }
     }

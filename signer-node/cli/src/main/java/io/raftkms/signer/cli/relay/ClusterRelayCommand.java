@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.relay;
 
-import io.raftkms.signer.cli.relay.AdmissionCommands.RelayInviteCommand;
-import io.raftkms.signer.cli.relay.AdmissionCommands.RelayAdmitCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
+import io.raftkms.signer.cli.relay.AdmissionCommands.RelayAdmitCommand;
+import io.raftkms.signer.cli.relay.AdmissionCommands.RelayInviteCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayAddCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayRenewCommand;
 import io.raftkms.signer.cli.relay.RelayCommands.RelayRevokeCommand;
@@ -13,5 +13,11 @@ import picocli.CommandLine.Command;
         name = "relay",
         description = "Admit, renew and revoke relays, which run on the hosts of validator nodes.",
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {RelayInviteCommand.class, RelayAdmitCommand.class, RelayAddCommand.class, RelayRenewCommand.class, RelayRevokeCommand.class})
+        subcommands = {
+            RelayInviteCommand.class,
+            RelayAdmitCommand.class,
+            RelayAddCommand.class,
+            RelayRenewCommand.class,
+            RelayRevokeCommand.class
+        })
 public final class ClusterRelayCommand extends CommandGroup {}

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.relay;
 
-import java.util.concurrent.atomic.AtomicReference;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -22,6 +21,7 @@ import io.raftkms.signer.service.relay.RelayProcess;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
@@ -88,7 +88,8 @@ public final class RelayCommand extends BaseCommand {
             if (relay == null) {
                 throw new CommandException(MessageCode.RELOAD_NOT_NOW, "the relay is starting");
             }
-            LOG.info("reloaded; links that changed: {}", relay.reload().changed().size());
+            LOG.info(
+                    "reloaded; links that changed: {}", relay.reload().changed().size());
         } catch (CommandException refused) {
             refused.failures().forEach(failure -> LOG.error("{} {}", failure.code(), failure.detail()));
         } catch (RuntimeException defect) {

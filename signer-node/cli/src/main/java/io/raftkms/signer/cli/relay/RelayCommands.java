@@ -135,7 +135,13 @@ final class RelayCommands {
                     .mapToObj(i -> new Node(chains.get(chains.size() == 1 ? 0 : i), validators.get(i)))
                     .toList();
             RelayPlan plan = new RelayPlan(
-                    relay, members.stream().map(member -> peerPort(this, member)).distinct().toList(), nodes, validity());
+                    relay,
+                    members.stream()
+                            .map(member -> peerPort(this, member))
+                            .distinct()
+                            .toList(),
+                    nodes,
+                    validity());
             Path home = environment.path(out);
             try {
                 RelayHome.write(CertificateCommand.openAuthority(environment, ca), plan, environment.random(), home);

@@ -73,7 +73,8 @@ final class RelayInitCommand extends BaseCommand {
             names = "--ca-fingerprint",
             required = true,
             paramLabel = "SHA256",
-            description = "Trust only the CA certificate with this fingerprint. Repeat it while the cluster has two CAs.")
+            description =
+                    "Trust only the CA certificate with this fingerprint. Repeat it while the cluster has two CAs.")
     private List<String> fingerprints;
 
     @Option(

@@ -1,25 +1,25 @@
 package io.raftkms.signer.cli.start;
 
-import java.time.Duration;
-import picocli.CommandLine.Mixin;
 import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.config.RelayFiles;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
+import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.AdminRequest;
-import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.cli.connection.MemberConnection;
-import io.raftkms.signer.cli.console.Environment;
-import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.service.api.ReloadReport;
+import io.raftkms.signer.service.calls.AdminRoute;
 import java.io.PrintWriter;
+import java.time.Duration;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 
 /** {@code raftkms reload}. */
 @Command(
@@ -54,8 +54,9 @@ public final class ReloadCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        ReloadReport report =
-                RelayFiles.meantBy(config, environment).map(ReloadCommand::ofRelay).orElseGet(this::ofMember);
+        ReloadReport report = RelayFiles.meantBy(config, environment)
+                .map(ReloadCommand::ofRelay)
+                .orElseGet(this::ofMember);
         result.print(report, out -> print(report, out));
         return ExitCode.OK.code();
     }

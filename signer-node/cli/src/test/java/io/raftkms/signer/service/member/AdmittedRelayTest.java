@@ -20,9 +20,13 @@ import io.raftkms.signer.service.relay.RelayProcess;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.simulator.ChainDriver;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -67,6 +71,11 @@ class AdmittedRelayTest {
         String admit = printed(scene.works(init), "cluster relay admit");
         assertThat(scene.works(init)).contains("keeps its key", admit);
         refused(init.replace("init host", "init other"), 11, "is the home of relay:host");
+        Files.copy(
+                directory.resolve("r/tls/relay.pem"),
+                directory.resolve("r/tls/ca.pem"),
+                StandardCopyOption.REPLACE_EXISTING);
+        assertThat(scene.works(init)).contains("other CA certificates now", admit);
 
         startRelay("r");
         assertThat(scene.works(admit + on("b") + " --dry-run")).contains("would be admitted");
@@ -104,13 +113,16 @@ class AdmittedRelayTest {
         soon().until(() -> String.valueOf(state().notReady()).split("relay host is revoked", -1).length == 4);
         refused(admit + on("c"), 22, "relay host is revoked");
         DataDirectory data = new DataDirectory(scene.configuration("c").dataDirectory());
-        soon().until(() -> AcceptedDefinitions.read(data).relay("host").orElseThrow().removed());
+        soon().until(() ->
+                AcceptedDefinitions.read(data).relay("host").orElseThrow().removed());
     }
 
     private void mistakeInAnotherTableStopsNothing() throws Exception {
         String sound = Files.readString(configuration.file());
         Files.writeString(
-                configuration.file(), "[[validator]]\nchain_id = \"x\"\naddr = \"tcp://x\"\n", StandardOpenOption.APPEND);
+                configuration.file(),
+                "[[validator]]\nchain_id = \"x\"\naddr = \"tcp://x\"\n",
+                StandardOpenOption.APPEND);
         refused("config check " + configuration.file(), 10, "relay.toml:");
         refused("reload -c " + configuration.file(), 10, "relay.toml:");
         assertSigns();
@@ -138,7 +150,9 @@ class AdmittedRelayTest {
 
         soon().until(() -> scene.status("").out().contains("names this relay, but its key is not admitted"));
         assertThat(state().links()).hasSize(1);
-        assertThat(scene.report("a").relays()).flatExtracting(RelayReport::chains).containsOnly(StatusScene.CHAIN);
+        assertThat(scene.report("a").relays())
+                .flatExtracting(RelayReport::chains)
+                .containsOnly(StatusScene.CHAIN);
 
         scene.works(printed(scene.works("config check " + configuration.file()), "cluster relay admit") + on("a"));
         nodes.start();
@@ -154,8 +168,10 @@ class AdmittedRelayTest {
         assertThat(state().links()).anyMatch(link -> link.startsWith(DEFINED) && link.endsWith("admitted"));
         assertSigns();
 
+        assertThat(metrics()).contains(DEFINED);
         scene.define(definition("node").withRemoved(true));
-        soon().until(() -> state().links().size() == 1);
+        soon().until(() -> state().links().size() == 1 && !metrics().contains(DEFINED));
+        assertThat(metrics()).contains(StatusScene.CHAIN);
     }
 
     private void start(String options) throws Exception {
@@ -184,7 +200,18 @@ class AdmittedRelayTest {
         String key = scene.report("a").members().get(0).facts().keys().get(0).publicKey();
         int port = ((InetSocketAddress) nodes.nodes().get(0).address()).getPort();
         return new ChainDefinition(
-                DEFINED, key, null, List.of(), List.of(new RelayNode(name, port)), List.of(), null, false, false, false, false, false);
+                DEFINED,
+                key,
+                null,
+                List.of(),
+                List.of(new RelayNode(name, port)),
+                List.of(),
+                null,
+                false,
+                false,
+                false,
+                false,
+                false);
     }
 
     private void enrol(String chainId) {
@@ -203,6 +230,14 @@ class AdmittedRelayTest {
     private RelayState state() {
         try (AdminClient client = new AdminClient(configuration.socket())) {
             return client.get(RelayRoutes.STATE);
+        }
+    }
+
+    private String metrics() throws IOException {
+        try (InputStream page = URI.create("http://127.0.0.1:" + relay.httpPort() + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(page.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 

@@ -51,7 +51,9 @@ public final class RelayAdmissions implements RouteGroup {
     public void addTo(Router router) {
         AdminRoutes.get(router, AdminRoute.RELAYS, () -> CompletableFuture.completedFuture(report()));
         AdminRoutes.post(
-                router, AdminRoute.ADMIT_RELAY, request -> CompletableFuture.supplyAsync(() -> admit(request), blocking));
+                router,
+                AdminRoute.ADMIT_RELAY,
+                request -> CompletableFuture.supplyAsync(() -> admit(request), blocking));
         AdminRoutes.post(router, AdminRoute.REVOKE_RELAY, this::revoke);
     }
 
@@ -66,7 +68,8 @@ public final class RelayAdmissions implements RouteGroup {
                         .map(CertificateFacts::fingerprint)
                         .toList(),
                 definitions.accepted().relays().values().stream()
-                        .filter(relay -> !relay.removed() && revoked.whyBarred(relay.name()).isEmpty())
+                        .filter(relay -> !relay.removed()
+                                && revoked.whyBarred(relay.name()).isEmpty())
                         .toList());
     }
 
@@ -103,17 +106,20 @@ public final class RelayAdmissions implements RouteGroup {
         }
         // A revocation refuses a name. The key is on the host that was broken into, so it gets no other name either.
         for (RelayDefinition other : definitions.accepted().relays().values()) {
-            if (other.fingerprint().equals(wanted.fingerprint()) && !other.name().equals(wanted.name())) {
+            if (other.fingerprint().equals(wanted.fingerprint())
+                    && !other.name().equals(wanted.name())) {
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
                         "this is the key of relay " + other.name(),
                         "Correct the name, or make a new home with raftkms relay init.");
             }
         }
-        if (!replace && present.filter(old -> !old.removed() && !old.equals(wanted)).isPresent()) {
+        if (!replace
+                && present.filter(old -> !old.removed() && !old.equals(wanted)).isPresent()) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "relay " + wanted.name() + " is admitted with another key, " + present.get().fingerprint(),
+                    "relay " + wanted.name() + " is admitted with another key, "
+                            + present.get().fingerprint(),
                     "If the new key replaces that one, add --replace. The relay with the old key then loses its chains at once.");
         }
         return wanted;
@@ -133,7 +139,8 @@ public final class RelayAdmissions implements RouteGroup {
         }
         try {
             definitions.changeRelay(
-                    name, present -> new RelayDefinition(name, present.orElseThrow().fingerprint(), true));
+                    name,
+                    present -> new RelayDefinition(name, present.orElseThrow().fingerprint(), true));
         } catch (CommandException e) {
             LOG.info("relay {} is refused, although the log still has its admission: {}", name, e.getMessage());
         }

@@ -41,7 +41,8 @@ final class AdminSide {
     private AdminSide() {}
 
     /** @throws CommandException if the socket or the port cannot be opened */
-    static void open(Startup startup, MemberParts parts, StatusParts status, RouteGroup keyPush, Supplier<ReloadReport> reload) {
+    static void open(
+            Startup startup, MemberParts parts, StatusParts status, RouteGroup keyPush, Supplier<ReloadReport> reload) {
         Vertx vertx = AdminServer.vertx();
         startup.open()
                 .onClose(() ->

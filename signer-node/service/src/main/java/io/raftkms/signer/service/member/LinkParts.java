@@ -68,7 +68,8 @@ record LinkParts(
         cluster.calls().serve(PeerCalls.REVOKED_RELAYS, revoked);
         PeriodicCheck.start(
                 cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
-        RelayGrants grants = new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
+        RelayGrants grants =
+                new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
         RelayedRequests relayed = new RelayedRequests(
                 signing.signatures(), grants, key -> keys.find(key).isPresent(), events, System::nanoTime);
         RelayCalls relays = new RelayCalls(

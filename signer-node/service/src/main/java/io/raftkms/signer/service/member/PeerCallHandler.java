@@ -1,10 +1,10 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.peer.PeerHandler;
+import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.calls.Nothing;

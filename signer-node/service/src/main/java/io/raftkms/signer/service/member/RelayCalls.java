@@ -1,9 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import java.util.Set;
-import java.util.HashSet;
-import io.raftkms.signer.service.report.RelayChain;
-import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
@@ -15,17 +11,21 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.service.report.ToRelay;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -161,7 +161,9 @@ final class RelayCalls {
                 allowed,
                 null);
         heard.remove(relay.copy());
-        heard.values().removeIf(one -> one.relay().isSameProcess(relay) && one.relay().address().equals(relay.address()));
+        heard.values()
+                .removeIf(one -> one.relay().isSameProcess(relay)
+                        && one.relay().address().equals(relay.address()));
         heard.put(relay.copy(), new Heard(identity, relay, AdminJson.bytes(relay).length, nanoTime.getAsLong()));
         List<Heard> copies = heard.values().stream()
                 .filter(one -> one.relay().name().equals(relay.name()))

@@ -37,7 +37,8 @@ final class RelayGrants implements RelayRights {
     boolean isAdmitted(RelayIdentity relay) {
         return definitions
                 .relay(relay.name())
-                .filter(admitted -> !admitted.removed() && admitted.fingerprint().equals(relay.fingerprint()))
+                .filter(admitted ->
+                        !admitted.removed() && admitted.fingerprint().equals(relay.fingerprint()))
                 .isPresent();
     }
 
@@ -61,7 +62,8 @@ final class RelayGrants implements RelayRights {
 
     /** All chains for which the relay may ask. */
     List<String> chains(RelayIdentity relay) {
-        return Stream.concat(relay.chains().stream(), definitions(relay).stream().map(ChainDefinition::id))
+        return Stream.concat(
+                        relay.chains().stream(), definitions(relay).stream().map(ChainDefinition::id))
                 .distinct()
                 .filter(chain -> mayAsk(relay, chain))
                 .toList();

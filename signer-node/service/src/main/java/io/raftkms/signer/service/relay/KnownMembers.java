@@ -1,8 +1,5 @@
 package io.raftkms.signer.service.relay;
 
-import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
@@ -14,6 +11,7 @@ import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.ToRelay;
 import io.raftkms.signer.signing.leader.RelayTarget;
@@ -42,9 +40,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -141,8 +141,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         Map<LinkId, Optional<String>> named = new HashMap<>();
         nodes.forEach(node -> named.put(linkOf(node), node.key()));
         boolean lost = keys.entrySet()
-                .removeIf(known -> !named.containsKey(known.getKey())
-                        || !isNamed(known.getValue(), named.get(known.getKey())));
+                .removeIf(known ->
+                        !named.containsKey(known.getKey()) || !isNamed(known.getValue(), named.get(known.getKey())));
         validators = nodes;
         learnKeys();
         if (lost) {
@@ -151,7 +151,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     }
 
     private static boolean isNamed(ConsensusPublicKey key, Optional<String> address) {
-        return address.isEmpty() || address.get().equals(ConsensusAddress.of(key).hex());
+        return address.isEmpty()
+                || address.get().equals(ConsensusAddress.of(key).hex());
     }
 
     /** Members in relay.toml are always asked, so that an operator can point a relay to a cluster that it has lost. */
@@ -437,7 +438,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
         boolean has(KeyId key) {
             String hex = key.publicKey().hex();
-            return keysOn(key.chainId()).stream().anyMatch(one -> one.publicKey().equals(hex));
+            return keysOn(key.chainId()).stream()
+                    .anyMatch(one -> one.publicKey().equals(hex));
         }
 
         List<RelayKey> keysOn(String chainId) {

@@ -149,13 +149,14 @@ final class RelayLinks {
         ending.stream()
                 .filter(link -> !begun.contains(link.id()))
                 .forEach(link -> changes.add("link " + link.id() + " removed"));
-        beginning.forEach(link ->
-                changes.add("link " + link.id() + (running.containsKey(link.id()) ? " changed" : " added")));
+        beginning.forEach(
+                link -> changes.add("link " + link.id() + (running.containsKey(link.id()) ? " changed" : " added")));
         changes.forEach(LOG::info);
         List<String> known = plan.problems();
         next.plan().problems().stream().filter(one -> !known.contains(one)).forEach(LOG::warn);
 
-        CompletableFuture<Void> ended = links.end(ending.stream().map(LinkSettings::id).collect(Collectors.toSet()));
+        CompletableFuture<Void> ended =
+                links.end(ending.stream().map(LinkSettings::id).collect(Collectors.toSet()));
         ending.forEach(link -> running.remove(link.id()));
         ended.completeOnTimeout(null, END_SECONDS, TimeUnit.SECONDS).join();
         ending.forEach(RelayLinks::wipe);

@@ -69,17 +69,19 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
 
         Map<String, Reason> unserved = new LinkedHashMap<>();
         List<ValidatorSettings> wanted = new ArrayList<>();
-        Stream.concat(tables.keySet().stream(), byId.keySet().stream()).distinct().forEach(id -> {
-            RelayChain chain = byId.get(id);
-            List<ValidatorSettings> own = tables.getOrDefault(id, List.of());
-            if (chain == null && identity.chains().contains(id)) {
-                wanted.addAll(own);
-            } else if (chain == null) {
-                unserved.put(id, RelayedRequests.notAllowed(identity, id));
-            } else if (chain.active()) {
-                nodesOf(chain, own, configuration).forEach(node -> wanted.add(defined(node, chain)));
-            }
-        });
+        Stream.concat(tables.keySet().stream(), byId.keySet().stream())
+                .distinct()
+                .forEach(id -> {
+                    RelayChain chain = byId.get(id);
+                    List<ValidatorSettings> own = tables.getOrDefault(id, List.of());
+                    if (chain == null && identity.chains().contains(id)) {
+                        wanted.addAll(own);
+                    } else if (chain == null) {
+                        unserved.put(id, RelayedRequests.notAllowed(identity, id));
+                    } else if (chain.active()) {
+                        nodesOf(chain, own, configuration).forEach(node -> wanted.add(defined(node, chain)));
+                    }
+                });
 
         // A node exits if a signer of another chain answers it. A table knows better whose port it is.
         Map<Integer, String> owners = new HashMap<>();
@@ -126,7 +128,8 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
 
     /** The node with the key and the limit of the chain's definition. */
     private static ValidatorSettings defined(ValidatorSettings node, RelayChain chain) {
-        String key = ConsensusAddress.of(ConsensusPublicKey.ofHex(chain.publicKey())).hex();
+        String key =
+                ConsensusAddress.of(ConsensusPublicKey.ofHex(chain.publicKey())).hex();
         LongStream limit = chain.maxHeight() == null ? LongStream.empty() : LongStream.of(chain.maxHeight());
         return new ValidatorSettings(
                 node.address(),
@@ -154,14 +157,16 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
         return Stream.concat(
                         mistakes.stream().map(mistake -> "a [[validator]] is not used: " + mistake.detail()),
                         unserved.entrySet().stream()
-                                .map(one -> "chain " + one.getKey() + " is not served: " + one.getValue().sentence()))
+                                .map(one -> "chain " + one.getKey() + " is not served: "
+                                        + one.getValue().sentence()))
                 .toList();
     }
 
     /** A warning if the relay cannot see this address when it runs as a service. */
     public static Optional<String> hiddenByUnit(ValidatorAddress address) {
         return HIDDEN.stream()
-                .filter(hidden -> address instanceof ValidatorAddress.Unix unix && unix.path().startsWith(hidden))
+                .filter(hidden -> address instanceof ValidatorAddress.Unix unix
+                        && unix.path().startsWith(hidden))
                 .findFirst()
                 .map(hidden -> "the systemd unit of the relay hides " + hidden + " (ProtectHome, PrivateTmp), so as a"
                         + " service it cannot reach " + address + "; put the socket into /run/raftkms-relay");

@@ -1,18 +1,11 @@
 package io.raftkms.signer.service.relay;
 
-import io.raftkms.consensus.message.CommandException.Failure;
-import io.raftkms.signer.config.ConfigurationFile;
-import io.raftkms.signer.config.ConfigurationReading;
-import io.raftkms.signer.config.ConfigurationReading.Problem;
-import io.raftkms.signer.service.admin.RelayRoutes;
-import io.raftkms.signer.service.api.RelayState;
-import io.raftkms.signer.service.api.ReloadReport;
-import io.raftkms.signer.service.report.RelayChain;
 import com.codahale.metrics.Counter;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.HostNames;
 import io.raftkms.consensus.names.HostPort;
@@ -20,14 +13,22 @@ import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
+import io.raftkms.signer.config.ConfigurationFile;
+import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.RelayConfiguration;
+import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.admin.AdminServer;
+import io.raftkms.signer.service.admin.RelayRoutes;
+import io.raftkms.signer.service.api.RelayState;
+import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.metrics.LinkMetrics;
 import io.raftkms.signer.service.metrics.MetricFamily;
 import io.raftkms.signer.service.metrics.MetricRegistry;
 import io.raftkms.signer.service.relay.KnownMembers.SavedMembers;
 import io.raftkms.signer.service.report.FromRelay;
 import io.raftkms.signer.service.report.LinkFacts;
+import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.signing.keys.IdentityKeyFile;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
@@ -49,9 +50,11 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -174,14 +177,25 @@ public final class RelayProcess implements AutoCloseable {
                 new Silence());
         chainsAtStart = SavedChains.of(configuration).read();
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
-        nodes = new RelayLinks(configuration, chainsAtStart, tls.identity(), identityKeys, links, members::serve);
+        nodes = new RelayLinks(configuration, chainsAtStart, tls.identity(), identityKeys, links, this::serve);
         readiness = new RelayReadiness(nodes::plan, members, links::status);
+    }
+
+    /** A chain that has no node here any more leaves the metrics. */
+    private void serve(List<ValidatorSettings> next) {
+        Set<String> gone = nodes.plan().nodes().stream()
+                .map(ValidatorSettings::chainId)
+                .collect(Collectors.toCollection(HashSet::new));
+        next.forEach(node -> gone.remove(node.chainId()));
+        linkMetrics.removeChains(gone);
+        members.serve(next);
     }
 
     private void connect(String version, int process) {
         requireSomethingToServe(nodes.start());
         members.start(
-                () -> new FromRelay(version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process),
+                () -> new FromRelay(
+                        version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process),
                 watch::keysChanged,
                 chainsAtStart,
                 chains -> files.execute(() -> {
@@ -193,7 +207,9 @@ public final class RelayProcess implements AutoCloseable {
     /** A relay that follows the cluster may get its first chain at any time. Any other would run for nothing. */
     private void requireSomethingToServe(List<Failure> keyFaults) {
         RelayNodes plan = nodes.plan();
-        if (tls.identity().selfSigned() || !chainsAtStart.isEmpty() || !plan.nodes().isEmpty()) {
+        if (tls.identity().selfSigned()
+                || !chainsAtStart.isEmpty()
+                || !plan.nodes().isEmpty()) {
             return;
         }
         List<Failure> failures = new ArrayList<>(plan.mistakes());
@@ -211,7 +227,8 @@ public final class RelayProcess implements AutoCloseable {
         List<String> all = new ArrayList<>(nodes.plan().problems());
         all.addAll(members.warnings());
         links.status().stream()
-                .filter(link -> link.state() == LinkState.DIALING && link.lastError().isPresent())
+                .filter(link ->
+                        link.state() == LinkState.DIALING && link.lastError().isPresent())
                 .forEach(link -> RelayNodes.hiddenByUnit(link.address()).ifPresent(all::add));
         if (all.size() <= MOST_WARNINGS) {
             return all;

@@ -1,16 +1,15 @@
 package io.raftkms.signer.service.member;
 
-import java.nio.file.Path;
-import io.raftkms.consensus.storage.DataDirectory;
-import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.report.FromRelay;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -18,6 +17,7 @@ import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.service.report.ToRelay;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +112,8 @@ class RelayCallsTest {
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {
-        RelayIdentity identity = new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
+        RelayIdentity identity =
+                new RelayIdentity(name, List.of("chain-1"), NOW.plus(Duration.ofDays(daysLeft)), "", false);
         return calls.answer(
                 new RelayCaller(identity, address), AdminJson.bytes(new FromRelay("1", List.of(), warnings)));
     }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.relay;
 
-import io.raftkms.signer.service.report.RelayChain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.peer.RelayChannel;
@@ -11,6 +10,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.report.FromRelay;
+import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.ToRelay;
 import io.raftkms.signer.signing.leader.RelayTarget;
@@ -203,7 +203,8 @@ class KnownMembersTest {
     }
 
     private Optional<String> notReady() {
-        return new RelayReadiness(() -> new RelayNodes(configuration.validators(), Map.of(), List.of()), members, List::of)
+        return new RelayReadiness(
+                        () -> new RelayNodes(configuration.validators(), Map.of(), List.of()), members, List::of)
                 .whyNotReady()
                 .map(Reason::toString);
     }

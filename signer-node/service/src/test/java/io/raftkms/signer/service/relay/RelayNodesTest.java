@@ -51,7 +51,8 @@ class RelayNodesTest {
         String table = table("a", "unix:///run/a.sock");
 
         assertThat(dialled(plan(table, chain("a", true, 1)))).containsExactly("a@unix:///run/a.sock");
-        assertThat(dialled(plan(table + "max_hieght = 5\n", chain("a", true, 1)))).isEmpty();
+        assertThat(dialled(plan(table + "max_hieght = 5\n", chain("a", true, 1))))
+                .isEmpty();
     }
 
     @Test
@@ -67,7 +68,9 @@ class RelayNodesTest {
     @Test
     void servesTheChainsThatItCanAndReportsTheOthers() throws IOException {
         RelayNodes plan = plan(
-                table("broken", "tcp://nowhere") + table("foreign", "tcp://127.0.0.1:9") + table("old", "tcp://localhost:1"),
+                table("broken", "tcp://nowhere")
+                        + table("foreign", "tcp://127.0.0.1:9")
+                        + table("old", "tcp://localhost:1"),
                 chain("same-port", true, 1),
                 chain("a", true, 2));
 
@@ -129,6 +132,8 @@ class RelayNodesTest {
     }
 
     private static List<String> dialled(RelayNodes plan) {
-        return plan.nodes().stream().map(node -> KnownMembers.linkOf(node).toString()).toList();
+        return plan.nodes().stream()
+                .map(node -> KnownMembers.linkOf(node).toString())
+                .toList();
     }
 }

@@ -40,12 +40,8 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
     private final List<String> told = new ArrayList<>();
     private final List<LinkId> links = new ArrayList<>();
     private String revoked = "stolen";
-    private final RelayedRequests requests = new RelayedRequests(
-            this,
-            this,
-            new KeyId(CHAIN, KEY)::equals,
-            List.of(this),
-            () -> 0);
+    private final RelayedRequests requests =
+            new RelayedRequests(this, this, new KeyId(CHAIN, KEY)::equals, List.of(this), () -> 0);
 
     @Test
     void passesOnTheConnectionAndHowLongTheNodeHasWaited() throws Exception {
@@ -58,7 +54,8 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
 
     @Override
     public Optional<String> whyBarred(RelayIdentity relay) {
-        return Optional.of("relay " + revoked + " is revoked").filter(text -> relay.name().equals(revoked));
+        return Optional.of("relay " + revoked + " is revoked")
+                .filter(text -> relay.name().equals(revoked));
     }
 
     @Override
