@@ -25,6 +25,7 @@ import java.util.Optional;
  * <tr><td>raise<td>sealed<td>refused<td>none
  * <tr><td>raise, the chain waits<td>taken over without a state file<td>refused<td>none
  * <tr><td>raise, late file<td>taken over without one, and the file may be the export of an earlier seal<td>refused<td>none
+ * <tr><td>raise, late file<td>taken over without one, and the file is far below the mark<td>refused<td>none
  * <tr><td>raise, late file<td>taken over without one<td>raised<td>the higher of both marks, in doubt as after any raise
  * <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in the mark, if the
  *     chain is halted
@@ -53,6 +54,9 @@ import java.util.Optional;
  * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
+    /** How many heights a late state file may be below the mark: the old signer was stopped at about that height. */
+    private static final long LATE_FILE_BELOW = 10;
+
     private MarkCommands() {}
 
     static Transition apply(LedgerState state, Entry entry, long index) {
@@ -137,6 +141,15 @@ final class MarkCommands {
                     state,
                     "the key was sealed here at " + key.seal().get().at().asMark() + ", and the file shows no vote"
                             + " above that: import the newest state file of the signer that had the key since",
+                    key);
+        }
+        if (key.mark().height() - floor.at().height() > LATE_FILE_BELOW) {
+            return refused(
+                    state,
+                    "the file ends at " + floor.at().asMark() + ", far below the mark "
+                            + key.mark().asMark()
+                            + ", so it may be an old copy. Give the file that the old signer wrote last, or let RPC"
+                            + " confirm the mark",
                     key);
         }
         if (floor.at().compareTo(key.mark()) <= 0) {

@@ -76,8 +76,18 @@ class ConfirmationsTest {
     }
 
     @Test
+    void anOldCopyOfTheStateFileDoesNotMakeUpForTheMissingOne() {
+        apply(new Command.Enrol(KEY, floor(20), false, true));
+
+        assertThat(apply(new Command.Raise(KEY, floor(9), false, true)).answer())
+                .isInstanceOf(Answer.Refused.class);
+
+        assertNeitherNodeNorOperatorConfirms(21);
+    }
+
+    @Test
     void aLateStateFileNeverLowersTheMarkAndLetsTheOperatorSayThatTheChainWaits() {
-        for (long inFile : List.of(19L, 20L, 21L)) {
+        for (long inFile : List.of(10L, 20L, 21L)) {
             state = LedgerState.EMPTY.withVersion(4);
             apply(new Command.Enrol(KEY, floor(20), false, true));
             long mark = Math.max(20, inFile);

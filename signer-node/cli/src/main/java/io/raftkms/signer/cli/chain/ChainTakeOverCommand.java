@@ -206,6 +206,10 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                     id + " was taken over without a state file, so only RPC can confirm its mark",
                     "Add --rpc with the address of a node of the chain, or give the old signer's state file with --state.");
         }
+        // Someone may have started the old signer again after an earlier run had failed.
+        if (enrolled.withoutStateFile() != null && !oldSignerStopped && !dryRun()) {
+            StateImport.askWhetherStopped(id + " is enrolled, and signs as soon as RPC has confirmed its mark.");
+        }
         return enrolled.mark();
     }
 

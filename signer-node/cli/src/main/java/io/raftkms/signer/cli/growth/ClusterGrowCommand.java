@@ -188,8 +188,9 @@ public final class ClusterGrowCommand extends BaseCommand {
             GrowthSeal seal = new GrowthSeal(connection, handover);
             List<KeyReport> keys = seal.keysToMove(planned, old, neverUsedElsewhere);
             if (prepare) {
-                Growth growth = before.orElseGet(() -> homes.write(planned, directory));
-                homes.copyPushedKeys(growth, directory);
+                Growth growth = before.orElseGet(() ->
+                        homes.write(planned, directory, connection.ledger().keys()));
+                homes.copyPushedKeys(growth, directory, this::say);
                 return new GrowReport(growth, directory, Optional.empty());
             }
             announce(old, keys, directory);
@@ -197,8 +198,9 @@ public final class ClusterGrowCommand extends BaseCommand {
                 new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes")
                         .require(old.clusterId(), "Type the old cluster's id to continue: ", "the cluster's id");
             }
-            Growth growth = before.orElseGet(() -> homes.write(planned, directory));
-            homes.copyPushedKeys(growth, directory);
+            Growth growth = before.orElseGet(
+                    () -> homes.write(planned, directory, connection.ledger().keys()));
+            homes.copyPushedKeys(growth, directory, this::say);
             return new GrowReport(
                     growth, directory, Optional.of(seal.run(growth.clusterId(), keys, homes.definitions())));
         }

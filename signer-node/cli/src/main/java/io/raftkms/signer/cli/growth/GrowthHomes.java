@@ -33,7 +33,10 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The homes of the new cluster that replaces a cluster of one. */
 final class GrowthHomes {
@@ -102,6 +105,20 @@ final class GrowthHomes {
 
     /** Writes all homes, or nothing; returns the record with the new CA's fingerprint. */
     Growth write(Growth planned, Path directory) {
+        return write(planned, directory, List.of());
+    }
+
+    /**
+     * As the other method. The homes' origin also lists the sealed keys of defined chains, so that none of them can be
+     * enrolled as new before its seal has arrived.
+     *
+     * @param enrolled the keys in the old ledger
+     */
+    Growth write(Growth planned, Path directory, List<KeyReport> enrolled) {
+        Stream<Growth.Key> sealed = enrolled.stream()
+                .filter(key -> key.state().equals(KeyReport.SEALED))
+                .filter(key -> defined.stream().anyMatch(chain -> chain.id().equals(key.chainId())))
+                .map(key -> new Growth.Key(key.chainId(), key.publicKey()));
         Growth[] written = new Growth[1];
         ClusterHomes.ExtraFile record = new ClusterHomes.ExtraFile(Growth.FILE, fingerprint -> {
             written[0] = planned.withFingerprint(fingerprint);
@@ -110,7 +127,8 @@ final class GrowthHomes {
         HomeOrigin origin = HomeOrigin.of(
                 HomeOrigin.GROW,
                 planned.clusterId(),
-                planned.keys().stream()
+                Stream.concat(planned.keys().stream(), sealed)
+                        .distinct()
                         .map(key -> new HomeOrigin.Key(key.chainId(), key.publicKey()))
                         .toList());
         try {
@@ -150,16 +168,26 @@ final class GrowthHomes {
     }
 
     /**
-     * Copies the pushed keys into the homes, as they are, and the identity that noise links of defined chains show. It is
+     * Copies the pushed keys and their passphrase file into the homes, as they are, and the identity that noise links of defined chains show. It is
      * repeated by every run, before anything is sealed.
      */
-    void copyPushedKeys(Growth growth, Path directory) {
+    void copyPushedKeys(Growth growth, Path directory, Consumer<String> say) {
         try {
             List<Path> files = new ArrayList<>();
             if (Files.isDirectory(PushedKeys.directory(like))) {
                 try (DirectoryStream<Path> pushed = Files.newDirectoryStream(PushedKeys.directory(like), "[!.]*.key")) {
                     pushed.forEach(files::add);
                 }
+            }
+            Configuration made = ClusterHomes.configuration(plan, like, validators);
+            Optional<Path> passphrase = made.pushedKeys().passphraseFile();
+            if (passphrase.filter(file -> file.startsWith(made.home())).isPresent()) {
+                files.add(like.home().resolve(made.home().relativize(passphrase.get())));
+            } else if (passphrase.isPresent()) {
+                say.accept("Also copy to every new host, to the same path: the passphrase file " + passphrase.get());
+            } else if (!files.isEmpty()) {
+                say.accept("If the old member's service has the credential " + PushedKeys.CREDENTIAL
+                        + ", give every new member the same passphrase under that name.");
             }
             Path identity = like.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY);
             if (Files.exists(identity)

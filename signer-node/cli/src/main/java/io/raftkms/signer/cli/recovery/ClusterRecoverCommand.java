@@ -27,6 +27,7 @@ import io.raftkms.signer.cli.rpc.WatchOption;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.SalvagedDefinitions;
+import io.raftkms.signer.service.definitions.SignedDefinition;
 import io.raftkms.signer.service.origin.HomeOrigin;
 import java.io.Console;
 import java.io.IOException;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -324,11 +326,23 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         SalvagedDefinitions found = SalvagedDefinitions.of(
                 offered,
                 sources.get(0).clusterId(),
+                // An older source still names members that were removed since.
                 sources.stream()
+                        .filter(source -> !source.members().isEmpty())
+                        .max(Comparator.comparingLong(RecoverySource::lastIndex))
+                        .stream()
                         .flatMap(source -> source.members().stream())
                         .map(LogInspection.Known::id)
                         .collect(Collectors.toSet()),
                 authorities());
+        for (SignedDefinition one : found.taken()) {
+            say("the definition of " + one.statement().chain().id() + " was signed by "
+                    + one.statement().member() + ", and is in "
+                    + sources.stream()
+                            .filter(source -> source.definitions().contains(one.bytes()))
+                            .map(source -> source.path().toString())
+                            .collect(Collectors.joining(", ")));
+        }
         found.refused().forEach(why -> say("warning: " + why));
         if (found.chains().isEmpty() && !found.refused().isEmpty()) {
             throw new CommandException(

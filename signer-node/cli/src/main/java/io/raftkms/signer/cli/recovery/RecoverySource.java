@@ -47,6 +47,7 @@ import java.util.stream.Stream;
  * @param votes when the keys voted at which height
  * @param withoutStateFile the keys whose mark only RPC could confirm
  * @param definitions of chains and relays, signed but not verified
+ * @param lastIndex of the last log entry that the source has
  */
 public record RecoverySource(
         Path path,
@@ -61,7 +62,8 @@ public record RecoverySource(
         List<String> damages,
         VoteTimes votes,
         Set<KeyId> withoutStateFile,
-        List<ByteString> definitions) {
+        List<ByteString> definitions,
+        long lastIndex) {
     /** The kinds of source. */
     public enum Kind {
         DATA_DIRECTORY,
@@ -133,7 +135,8 @@ public record RecoverySource(
                     List.of(),
                     walk.votes(),
                     walk.withoutStateFile(),
-                    walk.definitions());
+                    walk.definitions(),
+                    walk.lastIndex());
         } catch (IOException e) {
             throw unusable(file, "it cannot be read: " + e.getMessage(), e);
         } catch (IllegalArgumentException e) {
@@ -214,7 +217,8 @@ public record RecoverySource(
                                 walk.definitions().stream(),
                                 SalvagedDefinitions.acceptedIn(new DataDirectory(data)).stream())
                         .distinct()
-                        .toList());
+                        .toList(),
+                walk.lastIndex());
     }
 
     /** SHA-256 over the names and contents of the files, so that a record can say which copy was read. */

@@ -8,6 +8,8 @@ import io.raftkms.signer.cli.growth.HandoverKeys;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.DefineChainRequest;
 import io.raftkms.signer.service.api.DefinitionsReport;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Lets a new cluster define the chains of the cluster from which it was recovered or has grown. The old signatures name
@@ -41,18 +44,33 @@ final class InheritedChains {
                 Handover.containing(file.path(), file.content()).orElse(null);
         if (handedOver == null
                 || handedOver.chains() == null
-                || !connection.awaitLeader().clusterId().equals(handedOver.clusterId())
-                || missing(connection, handedOver.chains()).isEmpty()) {
+                || !connection.awaitLeader().clusterId().equals(handedOver.clusterId())) {
+            return;
+        }
+        List<KeyReport> enrolled = connection.ledger().keys();
+        // A paused key may be one whose seal an earlier run did not reach. The leader seals no key twice.
+        List<RecoverRequest.Key> sealed = Stream.ofNullable(handedOver.sealed())
+                .flatMap(List::stream)
+                .filter(key -> enrolled.stream()
+                        .noneMatch(one -> one.chainId().equals(key.chainId())
+                                && one.publicKey().equals(key.publicKey())
+                                && !one.state().equals("paused")))
+                .toList();
+        if (sealed.isEmpty() && missing(connection, handedOver.chains()).isEmpty()) {
             return;
         }
         handedOver.requireFresh(clock.instant());
         upgradeIfDue(connection);
-        List<RecoverRequest.Key> sealed = handedOver.sealed() == null ? List.of() : handedOver.sealed();
         for (int from = 0; from < sealed.size(); from += AT_ONCE) {
-            connection.call(
+            RecoverReport reply = connection.call(
                     AdminRoute.INHERIT_SEALS,
                     new RecoverRequest(
                             handedOver.clusterId(), sealed.subList(from, Math.min(from + AT_ONCE, sealed.size()))));
+            // The other chains go on; the homes' origin keeps this key from being enrolled in another way.
+            reply.keys().stream()
+                    .filter(key -> key.leftOut() != null)
+                    .forEach(key -> say.accept(
+                            "warning: the seal of " + key.chainId() + " was not taken over: " + key.leftOut()));
         }
         define(connection, handedOver.chains(), say);
         // The leader opens the keys a moment after it has accepted their definitions.

@@ -104,7 +104,8 @@ class FloorsTest {
                 List.of(),
                 new VoteTimes(),
                 Set.of(),
-                List.of());
+                List.of(),
+                1);
 
         assertThatThrownBy(() -> Floors.of(List.of(source("a", seen(KEY, 1, false, false)), foreign), 1))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_SOURCE_FOREIGN))
@@ -139,7 +140,8 @@ class FloorsTest {
                 damages,
                 new VoteTimes(),
                 withoutStateFile,
-                List.of());
+                List.of(),
+                1);
     }
 
     private static SeenKey seen(KeyId key, long height, boolean sealed, boolean paused) {
@@ -166,7 +168,8 @@ class FloorsTest {
                 List.of(),
                 new VoteTimes(),
                 Set.of(),
-                List.of());
+                List.of(),
+                1);
     }
 
     private static void assertCode(Throwable failed, MessageCode code) {

@@ -61,7 +61,8 @@ class OldMemberTest {
                 List.of(),
                 new VoteTimes(),
                 Set.of(),
-                List.of());
+                List.of(),
+                1);
 
         List<OldMember> members = OldMember.of(
                 List.of(source), List.of(new OldMember("b", List.of(typed)), new OldMember("c", List.of(typed))));

@@ -92,7 +92,8 @@ class VoteTimesTest {
                 List.of(),
                 votes,
                 Set.of(),
-                List.of());
+                List.of(),
+                1);
     }
 
     private void vote(long height, Instant at) {

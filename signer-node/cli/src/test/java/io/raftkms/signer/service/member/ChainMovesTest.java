@@ -34,6 +34,7 @@ import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.simulator.SimulatedValidator.SigningOutcome;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -102,7 +103,8 @@ class ChainMovesTest {
 
         rpc.times(height -> Instant.now());
         String asked = follower();
-        CompletableFuture<Run> repeated = CompletableFuture.supplyAsync(() -> on(asked, takeOver + " --wait 60"));
+        CompletableFuture<Run> repeated =
+                CompletableFuture.supplyAsync(() -> on(asked, takeOver + " --old-signer-stopped --wait 60"));
         soon().until(() -> scene.key().doubt().isEmpty());
         long height = scene.key().mark().height() + 1;
         rpc.haltsAfter(height - 1);
@@ -162,6 +164,7 @@ class ChainMovesTest {
         works("a", "chain take-over " + CHAIN + STOPPED + " --no-wait --rpc " + rpc.uri());
         long floor = scene.key().mark().height();
         assertRefused(on("a", "chain take-over " + CHAIN), "RK-2546", "only RPC can confirm");
+        assertRefused(on("a", "chain take-over " + CHAIN + " --rpc " + rpc.uri()), "RK-2206");
         String late = "chain take-over " + CHAIN + STOPPED + " --no-wait --state " + stateFile(floor);
 
         works("a", late);
@@ -273,9 +276,21 @@ class ChainMovesTest {
     @Test
     void growthKeepsDefinitionsSealsAndPushedKeys() throws Exception {
         List<ChainDefinition> before = renamedAndRemoved();
+        DurableFiles.create(
+                directory.resolve("m/a/secrets/pushed.pass"), "a long passphrase".getBytes(StandardCharsets.UTF_8));
+        scene.edit(text -> text + "\n[pushed_keys]\npassphrase_file = \"secrets/pushed.pass\"\n");
         String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z"))
                 .out();
         scene.stop("a");
+        assertThat(directory.resolve("new/z/secrets/pushed.pass")).hasContent("a long passphrase");
+        assertThat(Files.readString(directory.resolve("new/z/origin.json")))
+                .contains("\"gone\"")
+                .doesNotContain("\"prepared\"");
+        // The keys of this test are plain.
+        for (String name : List.of("x", "y", "z")) {
+            Path file = directory.resolve("new/" + name + "/raftkms.toml");
+            Files.writeString(file, Files.readString(file).replace("passphrase_file = ", "# "));
+        }
         startSuccessors("x", "y", "z");
 
         steps.lines()

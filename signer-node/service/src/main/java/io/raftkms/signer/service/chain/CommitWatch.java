@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Compares the commits of each chain that has an {@code rpc} with what the cluster signed: votes can be late or
@@ -33,6 +36,7 @@ public final class CommitWatch {
     private final ChainTasks tasks;
     private final LedgerCalls ledger;
     private final CommitCounts counts;
+    private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
 
     /** @param configured chains of this member's configuration; a reload changes them */
@@ -63,8 +67,11 @@ public final class CommitWatch {
 
     /** Lines for the status, each with its severity, in the order of the chains; none if nothing is wrong. */
     public List<String> warnings() {
-        return chains.values().stream()
-                .flatMap(chain -> chain.warnings().stream())
+        return Stream.concat(
+                        chains.values().stream().flatMap(chain -> chain.warnings().stream()),
+                        unwatched.stream()
+                                .map(id -> "WARNING: chain " + id
+                                        + ": an rpc address cannot be used, so the chain is not read"))
                 .toList();
     }
 
@@ -86,11 +93,19 @@ public final class CommitWatch {
                 .filter(chain -> chain.commits().isPresent())
                 .toList();
         chains.keySet().retainAll(watched.stream().map(ChainSettings::id).toList());
+        unwatched.retainAll(watched.stream().map(ChainSettings::id).toList());
         boolean leads = member.leadership().ready();
         Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
         for (ChainSettings chain : watched) {
-            ChainCommits commits = commits(chain.id(), chain.commits().orElseThrow());
-            checks.put(chain.id(), () -> commits.check(leads));
+            try {
+                ChainCommits commits = commits(chain.id(), chain.commits().orElseThrow());
+                checks.put(chain.id(), () -> commits.check(leads));
+                unwatched.remove(chain.id());
+            } catch (RuntimeException e) {
+                // Its message may repeat an address with a credential.
+                chains.remove(chain.id());
+                unwatched.add(chain.id());
+            }
         }
         if (leads) {
             tasks.start(checks);

@@ -182,7 +182,17 @@ public final class MarkConfirmations {
             readings.remove(key);
             return Optional.empty();
         }
-        ChainRpc chain = new ChainRpc(key.chainId(), addresses, CALL);
+        ChainRpc chain;
+        try {
+            chain = new ChainRpc(key.chainId(), addresses, CALL);
+        } catch (IllegalArgumentException unusable) {
+            if (!more.isEmpty()) {
+                throw unusable;
+            }
+            // The other chains are still read, and CommitWatch warns of the address.
+            readings.remove(key);
+            return Optional.empty();
+        }
         MarkConfirmation confirmation = new MarkConfirmation(key, since.get(), chain, ledger, clock, nanoTime);
         Reading reading = new Reading(confirmation, given, addresses, term, new CompletableFuture<>());
         readings.put(key, reading);

@@ -25,9 +25,11 @@ import java.util.stream.Stream;
  * @param chains ordered by id, also removed ones
  * @param relays names of the relays that were admitted
  * @param refused one sentence for each kind of definition that was left out
+ * @param taken the signed form of each of the chains
  */
-public record SalvagedDefinitions(List<ChainDefinition> chains, List<String> relays, List<String> refused) {
-    public static final SalvagedDefinitions NONE = new SalvagedDefinitions(List.of(), List.of(), List.of());
+public record SalvagedDefinitions(
+        List<ChainDefinition> chains, List<String> relays, List<String> refused, List<SignedDefinition> taken) {
+    public static final SalvagedDefinitions NONE = new SalvagedDefinitions(List.of(), List.of(), List.of(), List.of());
 
     /**
      * @param members of the lost cluster; empty if no source names them, and then any member but a witness may have signed
@@ -38,7 +40,7 @@ public record SalvagedDefinitions(List<ChainDefinition> chains, List<String> rel
             String clusterId,
             Set<MemberId> members,
             List<X509Certificate> authorities) {
-        Map<String, DefinitionStatement> newest = new TreeMap<>();
+        Map<String, SignedDefinition> newest = new TreeMap<>();
         Set<String> refused = new TreeSet<>();
         for (ByteString bytes : offered) {
             try {
@@ -52,8 +54,9 @@ public record SalvagedDefinitions(List<ChainDefinition> chains, List<String> rel
                 } else {
                     newest.merge(
                             statement.name(),
-                            statement,
-                            BinaryOperator.maxBy(Comparator.comparingLong(DefinitionStatement::number)));
+                            definition,
+                            BinaryOperator.maxBy(Comparator.comparingLong(
+                                    one -> one.statement().number())));
                 }
             } catch (IllegalArgumentException e) {
                 refused.add("a definition is left out: it has no valid signature, or cannot be read");
@@ -61,15 +64,20 @@ public record SalvagedDefinitions(List<ChainDefinition> chains, List<String> rel
         }
         return new SalvagedDefinitions(
                 newest.values().stream()
+                        .map(SignedDefinition::statement)
                         .map(DefinitionStatement::chain)
                         .filter(Objects::nonNull)
                         .toList(),
                 newest.values().stream()
+                        .map(SignedDefinition::statement)
                         .map(DefinitionStatement::relay)
                         .filter(relay -> relay != null && !relay.removed())
                         .map(RelayDefinition::name)
                         .toList(),
-                List.copyOf(refused));
+                List.copyOf(refused),
+                newest.values().stream()
+                        .filter(one -> one.statement().chain() != null)
+                        .toList());
     }
 
     /** The bytes that a member has accepted. They survive an older or forged definition that replaced them in the log. */

@@ -28,6 +28,7 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -85,6 +86,29 @@ class CommitWatchTest {
         node.close();
         logger.detachAppender(lines);
         logger.setLevel(null);
+    }
+
+    @Test
+    void anUnusableAddressOfOneChainLeavesTheOthersWatched() {
+        ChainSettings odd = new ChainSettings(
+                "a-odd",
+                new KeyFormat.Hex(),
+                false,
+                Optional.of(new CommitSettings(List.of(URI.create("ftp://127.0.0.1:1")), false)),
+                false,
+                false);
+        CommitWatch both = new CommitWatch(
+                member,
+                () -> List.of(odd, chains().get(0)),
+                metrics,
+                nanos::get,
+                Clock.fixed(MOVED_IN, ZoneOffset.UTC),
+                Runnable::run);
+
+        both.check();
+
+        assertThat(node.asked).contains("/status");
+        assertThat(both.warnings()).anyMatch(line -> line.contains("chain a-odd: an rpc address cannot be used"));
     }
 
     @Test
