@@ -31,6 +31,7 @@ final class Readers {
             entry("signer.signing.keys.ProcessGroups", "/proc, from the kernel"),
             entry("signer.service.definitions.AcceptedDefinitions", "hands the bytes to SignedDefinition"),
             entry("signer.signing.keys.SecretFile", "hands the bytes to the decoders of key files"),
+            entry("signer.service.keys.KnownReceivers", "the member's own list, compared as text"),
             entry("signer.cli.chain.KeyPush", "an answer from the terminal, compared as text"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
             entry("signer.cli.chain.HorcruxChains", "the operator's config.yaml, with a limit, searched for four keys"),

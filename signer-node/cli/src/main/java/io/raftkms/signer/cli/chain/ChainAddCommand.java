@@ -276,7 +276,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
         cluster.upgradeIfDue();
         cluster.check(steps.get(0).before(), steps.get(0).added().chain());
-        KeyPush.Result pushed = new KeyPush(cluster.connection(), err(), key.yes())
+        KeyPush.Result pushed = new KeyPush(cluster.connection(), err(), key.yes(), key.to(), environment.random())
                 .give(steps.stream().map(Step::key).toList(), dryRun());
         if (!dryRun()) {
             steps.forEach(step -> cluster.define(step.before(), step.added().chain()));

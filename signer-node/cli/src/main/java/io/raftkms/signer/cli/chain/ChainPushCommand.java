@@ -31,16 +31,24 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
+    @Option(
+            names = "--to",
+            paramLabel = "FINGERPRINT",
+            description =
+                    "With --yes: also send keys to the new member with this certificate. Repeat it for several members.")
+    private List<String> to = List.of();
+
     ChainPushCommand(Environment environment) {
         super(environment);
     }
 
     @Override
     protected KeyPush.Result run(ChainClient cluster) {
-        return new KeyPush(cluster.connection(), err(), yes).complete(chains, dryRun(), partly -> {
-            partly.print(err());
-            err().flush();
-        });
+        return new KeyPush(cluster.connection(), err(), yes, to, environment.random())
+                .complete(chains, dryRun(), partly -> {
+                    partly.print(err());
+                    err().flush();
+                });
     }
 
     @Override

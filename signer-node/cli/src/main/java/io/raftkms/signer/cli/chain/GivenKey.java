@@ -35,6 +35,7 @@ public final class GivenKey implements AutoCloseable {
     private final Optional<SecretSeed> seed;
     private final Optional<KeyShare> share;
     private final boolean piped;
+    private boolean typed;
 
     private GivenKey(
             ConsensusPublicKey publicKey,
@@ -59,6 +60,17 @@ public final class GivenKey implements AutoCloseable {
     /** @param threshold null for a whole key */
     public static GivenKey named(ConsensusPublicKey key, Integer threshold) {
         return new GivenKey(key, threshold, Optional.empty(), Optional.empty(), false);
+    }
+
+    /** A public key from the command line. It may be a secret by mistake, so a member must have the key already. */
+    static GivenKey typed(ConsensusPublicKey key, Integer threshold) {
+        GivenKey given = named(key, threshold);
+        given.typed = true;
+        return given;
+    }
+
+    boolean wasTyped() {
+        return typed;
     }
 
     /** @param seed belongs to the result */

@@ -6,6 +6,7 @@ import io.raftkms.signer.cli.console.Environment;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -28,7 +29,7 @@ public final class KeyOptions {
             names = "--public-key",
             paramLabel = "KEY",
             description =
-                    "Send nothing, and name a key that the members have in a device or as shares; in hex or base64.")
+                    "Send nothing, and name a key that a member already has, in a device or as a share; in hex or base64.")
     private String publicKey;
 
     @Option(
@@ -41,6 +42,18 @@ public final class KeyOptions {
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
+
+    @Option(
+            names = "--to",
+            paramLabel = "FINGERPRINT",
+            description =
+                    "With --yes: also send keys to the new member with this certificate. Repeat it for several members.")
+    private List<String> to = List.of();
+
+    /** Fingerprints of new members that the operator has confirmed in advance. */
+    public List<String> to() {
+        return to;
+    }
 
     public boolean isGiven() {
         return file != null || publicKey != null;
@@ -67,7 +80,7 @@ public final class KeyOptions {
                 threshold == null || (threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX),
                 "--threshold is 2 to " + KeyShare.HIGHEST_INDEX);
         if (publicKey != null) {
-            return GivenKey.named(parsedPublicKey(), threshold);
+            return GivenKey.typed(parsedPublicKey(), threshold);
         }
         return file.toString().equals("-")
                 ? GivenKey.ofStandardInput(System.in, threshold)

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Pushes keys through the member of this host: lists the receivers with their fingerprints, asks the operator, and has the
@@ -93,15 +95,20 @@ public final class KeyPush {
     private final MemberConnection connection;
     private final PrintWriter err;
     private final boolean yes;
+    private final List<String> to;
+    private final SecureRandom random;
 
     /**
      * @param err for the list of receivers
-     * @param yes whether the operator has confirmed in advance
+     * @param yes whether the operator has confirmed in advance the receivers that the member knows
+     * @param to fingerprints of the other receivers that the operator has confirmed in advance
      */
-    public KeyPush(MemberConnection connection, PrintWriter err, boolean yes) {
+    public KeyPush(MemberConnection connection, PrintWriter err, boolean yes, List<String> to, SecureRandom random) {
         this.connection = connection;
         this.err = err;
         this.yes = yes;
+        this.to = to;
+        this.random = random;
     }
 
     /** Gives the members these keys. A member that is unreachable is no failure unless a key is split. */
@@ -140,7 +147,7 @@ public final class KeyPush {
     }
 
     private PushPlan plan(KeyHoldersRequest request) {
-        return new PushPlan(connection.call(AdminRoute.KEY_HOLDERS, request));
+        return new PushPlan(connection.call(AdminRoute.KEY_HOLDERS, request), random);
     }
 
     private static List<String> refusals(PushPlan plan) {
@@ -159,7 +166,9 @@ public final class KeyPush {
         plan.notes().forEach(err::println);
         err.flush();
         if (!dryRun && !plan.items().isEmpty()) {
-            if (!yes) {
+            if (yes) {
+                requireKnown(plan);
+            } else {
                 err.println(
                         "Compare each fingerprint with the one that `raftkms cluster cert show --json` prints as its own on that member.");
                 err.flush();
@@ -200,10 +209,33 @@ public final class KeyPush {
                     holder.unreachable() == null ? holder.fingerprint() : "unreachable");
         }
         table.print(err);
+        newReceivers(plan)
+                .forEach(one -> err.println(one.name()
+                        + " is a new receiver for this member. Send it keys only if you have added it yourself."));
         if (plan.report().asked().encrypts()
                 && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
             err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first set"
                     + " passphrase_file under [pushed_keys] there.");
+        }
+    }
+
+    private static List<Holder> newReceivers(PushPlan plan) {
+        return plan.report().holders().stream()
+                .filter(one -> !one.known() && !itemsOf(one, plan.items()).isEmpty())
+                .toList();
+    }
+
+    /** Nobody reads the list in a script, and a modified witness can forge the membership. */
+    private void requireKnown(PushPlan plan) {
+        for (Holder one : newReceivers(plan)) {
+            String digits = one.fingerprint().replace(":", "");
+            if (to.stream().noneMatch(given -> given.replace(":", "").equalsIgnoreCase(digits))) {
+                throw new CommandException(
+                        QUESTION.unconfirmed(),
+                        one.name() + " is a new receiver, which --yes alone does not confirm",
+                        "Run `raftkms cluster cert show --json` on " + one.name()
+                                + ", and give its own fingerprint with --to. Or run this command without --yes.");
+            }
         }
     }
 
@@ -231,7 +263,15 @@ public final class KeyPush {
         int bytes = 0;
         try (AdminClient member =
                 new AdminClient(connection.configuration().admin().socket())) {
-            for (Item item : plan.items()) {
+            // Only the asked member's own share names the split for a repetition, so it is stored first.
+            Predicate<Item> first = item -> item.gift() != null
+                    && item.gift().splitId() != null
+                    && item.to().id().equals(plan.report().self());
+            for (Item item : plan.items().stream().filter(first).toList()) {
+                send(member, plan, List.of(item));
+                requireNone(plan.problems(), null);
+            }
+            for (Item item : plan.items().stream().filter(first.negate()).toList()) {
                 int size = size(item);
                 if (bytes + size > REQUEST_BYTES) {
                     send(member, plan, part);
@@ -250,7 +290,7 @@ public final class KeyPush {
         KeyGift gift = item.gift();
         return gift == null
                 ? 60
-                : 250
+                : 300
                         + gift.publicKey().length()
                         + 2 * gift.secret().length
                         + 70 * gift.publicShares().size();

@@ -12,6 +12,7 @@ import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
 import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
 import io.raftkms.signer.service.api.KeyHolding;
+import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -39,12 +40,14 @@ final class PushPlan implements AutoCloseable {
     record Item(Holder to, String address, String what, KeyGift gift, String chain) {}
 
     private final KeyHoldersReport report;
+    private final SecureRandom random;
     private final List<Item> items = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
     private final Set<String> problems = new LinkedHashSet<>();
     private final Map<Holder, Integer> repairs = new LinkedHashMap<>();
 
-    PushPlan(KeyHoldersReport report) {
+    PushPlan(KeyHoldersReport report, SecureRandom random) {
+        this.random = random;
         this.report = report;
     }
 
@@ -81,6 +84,12 @@ final class PushPlan implements AutoCloseable {
                         throw new CommandException(MessageCode.KEY_NOT_STORED, why + ". Nothing was sent");
                     });
         }
+        if (key.wasTyped() && lacking(address).size() == reachable().size()) {
+            throw new CommandException(
+                    MessageCode.KEY_NOT_STORED,
+                    "no reachable member has the key that --public-key names. A private key looks the same, so it is not used",
+                    "Add the device or the share under [providers] on a member, run raftkms reload there, and repeat the command. For a file, use --key.");
+        }
         int count = report.holders().size();
         if (key.threshold() != null && key.threshold() > count) {
             throw new CommandException(
@@ -112,7 +121,7 @@ final class PushPlan implements AutoCloseable {
             Optional<KeyHolding> held = holder.holding(address);
             if (holder.equals(report.asked())) {
                 if (held.filter(own -> isShare(own, share)).isEmpty()) {
-                    give(holder, KeyGift.share(share, List.of()));
+                    give(holder, KeyGift.share(share, List.of(), null));
                 }
             } else if (held.filter(other -> other.index() == share.index()).isPresent()) {
                 throw new CommandException(
@@ -140,22 +149,27 @@ final class PushPlan implements AutoCloseable {
             notes.add(
                     "With threshold " + threshold + " of " + holders.size() + ", signing stops when one member fails.");
         }
-        if (allFit(seed.publicKey(), threshold, address)) {
+        // A broken member can plant shares that only seem to fit. Those of an enrolled key may have been refreshed.
+        if (report.enrolled().contains(address) && allFit(seed.publicKey(), threshold, address)) {
             return;
         }
+        // Never the id that another member reports: it could name an old split, of which a share was stolen.
+        String id =
+                report.asked().holding(address).map(KeyHolding::splitId).orElseGet(() -> RepeatableSplit.newId(random));
         List<KeyShare> shares = RepeatableSplit.of(
-                seed, threshold, holders.stream().map(Holder::id).toList());
+                seed, threshold, holders.stream().map(Holder::id).toList(), id);
         for (int i = 0; i < holders.size(); i++) {
             Holder holder = holders.get(i);
             Optional<KeyHolding> held = holder.holding(address);
             if (held.isEmpty()) {
-                give(holder, KeyGift.share(shares.get(i), shares));
+                give(holder, KeyGift.share(shares.get(i), shares, id));
             } else if (!isShare(held.get(), shares.get(i))) {
                 throw new CommandException(
                         MessageCode.KEY_NOT_STORED,
                         holder.name() + " has " + held.get().place() + " from another split or a refresh, and shares"
                                 + " are never mixed or overwritten. Nothing was sent",
-                        "If a chain uses the key, run `raftkms chain push`: it says how to repair a missing share. If no"
+                        "Repeat an interrupted split on the member where you began it. To use these shares as they are, give --public-key instead of --key. "
+                                + "If a chain uses the key, run `raftkms chain push`: it says how to repair a missing share. If no"
                                 + " chain has ever used these shares, shred that file on every member, and repeat the command.");
             }
         }
@@ -185,7 +199,18 @@ final class PushPlan implements AutoCloseable {
         List<Holder> lacking = lacking(address);
         Optional<KeyHolding> own =
                 report.asked().holding(address).filter(held -> held.problem() == null && held.threshold() == null);
-        if (chain.threshold() != null) {
+        if (chain.threshold() != null
+                && !lacking.isEmpty()
+                && reachable().stream()
+                                .filter(holder -> holder.holding(address)
+                                        .filter(held -> held.index() > 0)
+                                        .isPresent())
+                                .count()
+                        < chain.threshold()) {
+            notes.add(
+                    "Fewer than " + chain.threshold() + " reachable members have a share of " + chain.id()
+                            + ", so no share can be repaired. Start the members that have one, or give each member its own share with chain add.");
+        } else if (chain.threshold() != null) {
             lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));
             reachable().stream()
                     .filter(holder -> holder.holding(address)

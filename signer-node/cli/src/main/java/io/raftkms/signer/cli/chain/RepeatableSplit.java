@@ -9,20 +9,28 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 
 /**
- * Splits a key so that the same key, threshold and members always give the same shares. An interrupted push can therefore be
+ * Splits a key so that the same key, threshold, members and id give the same shares. An interrupted push can therefore be
  * completed without replacing a share, and without keeping the shares anywhere. The coefficients are hashes of the seed, as
  * the nonces of Ed25519 are: nobody can compute them without the key.
  */
 final class RepeatableSplit {
     private RepeatableSplit() {}
 
+    /** A new split has a new id, so a share that was stolen from an earlier split does not fit it. The id is no secret. */
+    static String newId(SecureRandom random) {
+        byte[] id = new byte[16];
+        random.nextBytes(id);
+        return HexFormat.of().formatHex(id);
+    }
+
     /** @param holders ids of the members, which no two clusters have in common; the first one gets share 1 */
-    static List<KeyShare> of(SecretSeed key, int threshold, List<String> holders) {
+    static List<KeyShare> of(SecretSeed key, int threshold, List<String> holders, String id) {
         byte[] seed = key.copy();
-        String purpose = "raftkms split 1\n" + threshold + "\n" + String.join("\n", holders);
+        String purpose = "raftkms split 1\n" + id + "\n" + threshold + "\n" + String.join("\n", holders);
         try {
             return Shares.split(
                     seed,

@@ -45,12 +45,16 @@ class GivenKeyTest {
     }
 
     @Test
-    void aSplitIsTheSameOnlyForTheSameMembersAndThreshold() {
-        List<KeyShare> shares = RepeatableSplit.of(seed, 2, List.of("a#1", "b#2", "c#3"));
+    void aSplitIsTheSameOnlyForTheSameMembersThresholdAndId() {
+        List<KeyShare> shares = RepeatableSplit.of(seed, 2, List.of("a#1", "b#2", "c#3"), "1");
 
         assertThat(Shares.combine(shares.subList(1, 3)).orElseThrow().seed().orElseThrow())
                 .isEqualTo(seed.copy());
         assertThat(shares.stream().map(KeyShare::publicShare)).doesNotHaveDuplicates();
+        assertThat(RepeatableSplit.of(seed, 2, List.of("a#1", "b#2", "c#3"), "2")
+                        .get(0)
+                        .value())
+                .isNotEqualTo(shares.get(0).value());
         assertThat(first(2, "c#3"))
                 .isEqualTo(shares.get(0).value())
                 .isNotEqualTo(first(2, "d#4"))
@@ -58,7 +62,7 @@ class GivenKeyTest {
     }
 
     private byte[] first(int threshold, String third) {
-        return RepeatableSplit.of(seed, threshold, List.of("a#1", "b#2", third))
+        return RepeatableSplit.of(seed, threshold, List.of("a#1", "b#2", third), "1")
                 .get(0)
                 .value();
     }

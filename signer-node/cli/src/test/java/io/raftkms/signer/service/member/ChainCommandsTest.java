@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.chain.ChainClient;
+import io.raftkms.signer.cli.chain.GivenKey;
+import io.raftkms.signer.cli.chain.KeyPush;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.member.StatusScene.Run;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,8 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** An operator defines chains with the real commands, on real members. */
 @Timeout(value = 4, unit = TimeUnit.MINUTES)
 class ChainCommandsTest {
-    private static final String KEY_1 = publicKey();
-    private static final String KEY_2 = publicKey();
+    private static final SecretSeed SEED_1 = SecretSeed.random(new SecureRandom());
+    private static final SecretSeed SEED_2 = SecretSeed.random(new SecureRandom());
+    private static final String KEY_1 = SEED_1.publicKey().hex();
+    private static final String KEY_2 = SEED_2.publicKey().hex();
 
     @TempDir
     private Path directory;
@@ -74,6 +79,7 @@ class ChainCommandsTest {
         assertThat(works("chain show two")).contains("guess_votes = true", "max_height = \"9\"");
         assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520", "cannot be changed");
 
+        giveBothKeys();
         String three = "chain add three --public-key " + KEY_1;
         assertThat(refused(three, 2)).contains("--relay NAME, or --validator");
         assertThat(refused(three + " --relay host:27101", 22)).contains("belongs to the node of two");
@@ -91,6 +97,7 @@ class ChainCommandsTest {
     void definitionsAreSetExportedAndApplied() throws Exception {
         scene = new StatusScene(directory, 1, "").start();
         apply(works("chain export"));
+        giveBothKeys();
         works("chain add one --public-key " + KEY_1 + " --relay r:1 --relay s:1 --raw-bytes --rpc http://127.0.0.1:1");
         works("chain add two --public-key " + KEY_2 + " --validator tcp://127.0.0.1:2 --max-height 7");
 
@@ -215,6 +222,7 @@ class ChainCommandsTest {
         assertThat(run.exitCode()).isEqualTo(22);
         assertThat(run.err()).contains("hsm was left out", "--public-key");
         assertThat(run.out()).contains("raftkms chain take-over hub --state " + state, "zone is added");
+        giveBothKeys();
         assertThat(works("chain add hsm --from tmkms.toml --relay host --public-key " + KEY_1))
                 .contains("Its key is in a device");
         assertThat(works("chain export")).contains("[\"host:3\"]", "max_height = \"500\"", "host:27101", "host:27102");
@@ -261,6 +269,15 @@ class ChainCommandsTest {
                 .contains("validators = [\"tcp://127.0.0.1:4\"]")
                 .doesNotContain("unusable"));
         scene.works(printed.substring(printed.indexOf("chain take-over")).strip() + " --old-signer-stopped --no-wait");
+    }
+
+    /** {@code --public-key} names only a key that a member has. */
+    private void giveBothKeys() {
+        PrintWriter unread = new PrintWriter(new StringWriter());
+        try (MemberConnection a = new MemberConnection(scene.configuration("a"), unread)) {
+            new KeyPush(a, unread, true, List.of(), new SecureRandom())
+                    .give(List.of(GivenKey.whole(SEED_1), GivenKey.whole(SEED_2)), false);
+        }
     }
 
     private Run apply(String toml) throws IOException {

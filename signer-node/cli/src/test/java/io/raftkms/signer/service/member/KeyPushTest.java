@@ -106,7 +106,7 @@ class KeyPushTest {
                 .asString()
                 .contains("is no voter with keys");
         KeyGift another =
-                new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null);
+                new KeyGift(key.publicKey().hex(), SecretSeed.random(random).copy(), null, 0, 0, null, null);
         assertThat(push(b.id(), b.fingerprint(), another))
                 .singleElement()
                 .asString()
@@ -186,20 +186,36 @@ class KeyPushTest {
         assertThat(file("a", key, ".share")).doesNotExist();
         scene.start();
 
+        // A split after all shares were shredded is another split.
+        give(false, GivenKey.ofFile(keyFile, 2));
+        byte[] shredded = Files.readAllBytes(file("b", key, ".share"));
+        for (String name : ALL) {
+            Files.delete(file(name, key, ".share"));
+        }
+        String typed = Files.readString(keyFile);
+        assertThat(run("chain add oops --validator tcp://127.0.0.1:2 --public-key " + typed)
+                        .err())
+                .contains("no reachable member has the key")
+                .doesNotContain(typed);
+
         // As if the command had been killed before c stored its share.
         assertThat(give(false, GivenKey.ofFile(keyFile, 2)).notes())
                 .anyMatch(note -> note.contains("This host has seen"));
         Files.delete(file("c", key, ".share"));
         byte[] kept = Files.readAllBytes(file("b", key, ".share"));
+        assertThat(kept).isNotEqualTo(shredded);
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, 3))).hasMessageContaining("threshold 2");
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, null))).hasMessageContaining("as a whole key");
         List<KeyShare> other = Shares.split(key.copy(), 2, 3, random);
         List<Holder> holders = holders(key).holders();
-        assertThat(push(holders.get(1).id(), holders.get(1).fingerprint(), KeyGift.share(other.get(1), other)))
+        assertThat(push(holders.get(1).id(), holders.get(1).fingerprint(), KeyGift.share(other.get(1), other, null)))
                 .singleElement()
                 .asString()
                 .contains("never overwritten");
-        assertThat(push(holders.get(2).id(), holders.get(2).fingerprint(), KeyGift.share(other.get(2), List.of())))
+        assertThat(push(
+                        holders.get(2).id(),
+                        holders.get(2).fingerprint(),
+                        KeyGift.share(other.get(2), List.of(), null)))
                 .singleElement()
                 .asString()
                 .contains("does not belong to this public key");
@@ -210,8 +226,11 @@ class KeyPushTest {
         awaitUsable("shares", ALL);
         assertThat(filesWith(key)).isEmpty();
 
-        // Refreshed shares are left alone.
+        // Refreshed shares are left alone, and count as those of the key only once it is enrolled.
         scene.works("cluster shares refresh -c " + scene.file("a"));
+        assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, 2))).hasMessageContaining("never mixed");
+        scene.commit(new Command.Enrol(new KeyId("shares", key.publicKey()), new Enrolment.NewChain(1)));
+        StatusScene.soon().until(() -> !holders(key).enrolled().isEmpty());
         assertThat(give(false, GivenKey.ofFile(keyFile, 2)).members())
                 .allMatch(one -> one.keys().isEmpty());
 
@@ -233,7 +252,11 @@ class KeyPushTest {
         assertThatThrownBy(() -> give(false, GivenKey.ofFile(keyFile, 2))).hasMessageContaining("Nothing was sent");
 
         // The old member is down and still listed, which must not keep the new one from its keys.
-        Run pushed = run("chain push --yes");
+        assertThat(run("chain push --yes").err()).contains("RK-1231", "d is a new receiver");
+        assertThat(file("d", whole, ".key")).doesNotExist();
+        Run pushed =
+                run("chain push --yes --to " + holders(key).holders().get(3).fingerprint());
+        assertThat(holders(key).holders().get(3).known()).isTrue();
         assertThat(pushed.exitCode()).as(pushed.err()).isZero();
         assertThat(pushed.out()).contains("d has stored 3 key files", "Run 2 of these commands");
         for (String name : List.of("a", helper)) {
@@ -270,7 +293,7 @@ class KeyPushTest {
     }
 
     private KeyPush.Result give(boolean dryRun, GivenKey... keys) {
-        return new KeyPush(a, new PrintWriter(listing), true).give(List.of(keys), dryRun);
+        return new KeyPush(a, new PrintWriter(listing), true, List.of(), random).give(List.of(keys), dryRun);
     }
 
     private KeyHoldersReport holders(SecretSeed key) {

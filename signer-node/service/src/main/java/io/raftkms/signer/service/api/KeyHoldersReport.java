@@ -9,13 +9,15 @@ import java.util.Optional;
  * @param self id of the asked member
  * @param holders in the order of their ids
  * @param chains the chains that were asked for
+ * @param enrolled addresses of the keys that the ledger has
  */
-public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> chains) {
+public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> chains, List<String> enrolled) {
     /**
      * @param id name and nonce
      * @param address of its peer port
      * @param fingerprint of the certificate that it has just shown; null if it is unreachable
      * @param unreachable why it did not answer; null if it did
+     * @param known whether the asked member's operator has confirmed it before, or has it as a voter in raftkms.toml
      * @param encrypts whether it stores pushed keys encrypted
      * @param refusal why it stores no key now; null if it does
      */
@@ -25,6 +27,7 @@ public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> ch
             String address,
             String fingerprint,
             String unreachable,
+            boolean known,
             boolean encrypts,
             String refusal,
             List<KeyHolding> holdings) {

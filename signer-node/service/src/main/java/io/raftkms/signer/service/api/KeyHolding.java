@@ -11,6 +11,7 @@ import java.util.List;
  * @param threshold null for a whole key
  * @param index of the share; 0 for a whole key, and for a share file without a share
  * @param publicShares in hex; one for each generation of the share, the newest first
+ * @param splitId of the split that pushed the share; null for any other key
  * @param problem why the file cannot be opened; null if it can
  */
 public record KeyHolding(
@@ -20,4 +21,5 @@ public record KeyHolding(
         Integer threshold,
         int index,
         List<String> publicShares,
+        String splitId,
         String problem) {}

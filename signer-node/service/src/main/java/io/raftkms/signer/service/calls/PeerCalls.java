@@ -220,7 +220,13 @@ public final class PeerCalls {
     public record HeldKeys(List<KeyHolding> holdings, boolean encrypts, String refusal) {}
 
     public record GivenKeys(List<KeyGift> gifts) {
+        /** This many keys of the largest type fit into one message. */
+        public static final int MOST = 64;
+
         public GivenKeys {
+            if (gifts.size() > MOST) {
+                throw new IllegalArgumentException("one call gives at most " + MOST + " keys");
+            }
             gifts = List.copyOf(gifts);
         }
     }

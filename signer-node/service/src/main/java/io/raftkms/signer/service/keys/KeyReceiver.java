@@ -111,14 +111,19 @@ public final class KeyReceiver {
         for (KeyGift gift : gifts) {
             try {
                 requireDefinedForm(gift, defined);
-                if (isNew(gift, holding(gift.key(), opened))) {
+                Optional<KeyHolding> present = holding(gift.key(), opened);
+                boolean fills = fillsEmptyFile(caller, gift, present);
+                if (fills || isNew(gift, present)) {
                     writer = writer == null ? writer() : writer;
-                    write(caller, gift, writer);
+                    write(caller, gift, writer, fills);
                     audit.pushed("stored", caller, gift.key(), gift.what());
                     LOG.info("key {}: stored the {} from {}", address(gift), gift.what(), caller.name());
                 }
             } catch (KeyFaultException e) {
-                audit.pushed("refused", caller, gift.key(), gift.what() + ": " + e.getMessage());
+                // One line for each call, so that a broken member cannot push other lines out of the audit's queue.
+                if (refusals.isEmpty()) {
+                    audit.pushed("refused", caller, gift.key(), gift.what() + ": " + e.getMessage());
+                }
                 refusals.add(e.getMessage());
             }
         }
@@ -153,6 +158,16 @@ public final class KeyReceiver {
         }
     }
 
+    /** This member's own operator may import a share into a pushed file that has none. */
+    private boolean fillsEmptyFile(MemberId caller, KeyGift gift, Optional<KeyHolding> present) {
+        return caller.equals(member.self())
+                && gift.secret() != null
+                && gift.threshold() != null
+                && Files.exists(store.shareFile(gift.key()))
+                && present.filter(held -> held.index() == 0 && gift.threshold().equals(held.threshold()))
+                        .isPresent();
+    }
+
     private static boolean isNew(KeyGift gift, Optional<KeyHolding> present) throws KeyFaultException {
         if (present.isEmpty()) {
             return true;
@@ -175,7 +190,8 @@ public final class KeyReceiver {
         return false;
     }
 
-    private void write(MemberId caller, KeyGift gift, PushedKeys.Writer writer) throws KeyFaultException {
+    private void write(MemberId caller, KeyGift gift, PushedKeys.Writer writer, boolean fills)
+            throws KeyFaultException {
         if (gift.threshold() == null) {
             try (SecretSeed seed =
                     SecretSeed.of(gift.key().type(), gift.secret()).orElseThrow(() -> mismatch(gift))) {
@@ -185,7 +201,7 @@ public final class KeyReceiver {
                 writer.store(seed);
             }
         } else if (gift.secret() == null) {
-            writer.store(gift.key(), gift.threshold(), List.of());
+            writer.store(gift.key(), gift.threshold(), List.of(), false);
         } else {
             KeyShare share = share(gift);
             // One share alone cannot be checked. So it is taken only from this member's own operator.
@@ -193,7 +209,10 @@ public final class KeyReceiver {
             if (!ownImport && !fits(share, gift.publicShares())) {
                 throw mismatch(gift);
             }
-            writer.store(gift.key(), gift.threshold(), List.of(share));
+            if (gift.splitId() != null) {
+                writer.noteSplit(gift.key(), gift.splitId());
+            }
+            writer.store(gift.key(), gift.threshold(), List.of(share), fills);
         }
     }
 
@@ -228,27 +247,29 @@ public final class KeyReceiver {
         String address = ConsensusAddress.of(key).hex();
         try {
             if (Files.exists(store.shareFile(key))) {
-                return Optional.of(holding(address, store.readShare(key)));
+                return Optional.of(holding(address, store.readShare(key), store.splitId(key)));
             }
             if (Files.exists(store.keyFile(key))) {
                 store.readKey(key).destroy();
                 return Optional.of(
-                        new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null));
+                        new KeyHolding(address, store.keyFile(key).toString(), true, null, 0, List.of(), null, null));
             }
         } catch (KeyFaultException e) {
-            return Optional.of(new KeyHolding(address, "", false, null, 0, List.of(), e.getMessage()));
+            return Optional.of(new KeyHolding(address, "", false, null, 0, List.of(), null, e.getMessage()));
         }
         return Optional.ofNullable(opened.get(key))
-                .map(own -> own.share().map(share -> holding(address, share)).orElseGet(() -> {
-                    boolean inFile = own.traits().equals(KeyTraits.IN_MEMORY);
-                    String place = inFile
-                            ? "a key file of its configuration"
-                            : own.traits().place();
-                    return new KeyHolding(address, place, inFile, null, 0, List.of(), null);
-                }));
+                .map(own -> own.share()
+                        .map(share -> holding(address, share, null))
+                        .orElseGet(() -> {
+                            boolean inFile = own.traits().equals(KeyTraits.IN_MEMORY);
+                            String place = inFile
+                                    ? "a key file of its configuration"
+                                    : own.traits().place();
+                            return new KeyHolding(address, place, inFile, null, 0, List.of(), null, null);
+                        }));
     }
 
-    private static KeyHolding holding(String address, ShareKeyFile file) {
+    private static KeyHolding holding(String address, ShareKeyFile file, String splitId) {
         List<KeyShare> shares = file.shares();
         return new KeyHolding(
                 address,
@@ -257,6 +278,7 @@ public final class KeyReceiver {
                 file.threshold(),
                 shares.isEmpty() ? 0 : shares.get(0).index(),
                 shares.stream().map(KeyReceiver::hex).toList(),
+                splitId,
                 null);
     }
 

@@ -52,8 +52,6 @@ public final class KeySender {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     /** For the fsyncs of one call, and for loading the keys. */
     private static final Duration STORE = Duration.ofSeconds(20);
-    /** This many keys of the largest type fit into one message. */
-    private static final int KEYS_IN_A_CALL = 64;
 
     private final RatisClusterMember member;
     private final KeyReceiver own;
@@ -61,6 +59,7 @@ public final class KeySender {
     private final Supplier<Configuration> configuration;
     private final KeyStores files;
     private final Supplier<Map<String, ChainDefinition>> chains;
+    private final KnownReceivers known;
     private final KeyAudit audit;
     private final Executor blocking;
 
@@ -83,6 +82,7 @@ public final class KeySender {
         this.configuration = configuration;
         this.files = files;
         this.chains = chains;
+        this.known = new KnownReceivers(configuration.get());
         this.audit = audit;
         this.blocking = blocking;
     }
@@ -115,6 +115,11 @@ public final class KeySender {
                                         ConsensusAddress.of(chain.key().publicKey())
                                                 .hex(),
                                         chain.threshold()))
+                                .toList(),
+                        member.ledger().keys().stream()
+                                .map(state -> ConsensusAddress.of(state.key().publicKey())
+                                        .hex())
+                                .distinct()
                                 .toList()));
     }
 
@@ -126,22 +131,25 @@ public final class KeySender {
                 .thenCompose(fingerprint -> (self
                                 ? own.held(id, asked)
                                 : call(PeerCalls.HELD_KEYS, other, fingerprint, asked, ANSWER.multipliedBy(2)))
-                        .thenApply(held -> held.holdings() == null
-                                ? unreachable(id, address, "it is starting, or runs an older version")
-                                : new Holder(
-                                        id.toString(),
-                                        id.name(),
-                                        address,
-                                        fingerprint,
-                                        null,
-                                        held.encrypts(),
-                                        held.refusal(),
-                                        held.holdings())))
+                        .thenApplyAsync(
+                                held -> held.holdings() == null
+                                        ? unreachable(id, address, "it is starting, or runs an older version")
+                                        : new Holder(
+                                                id.toString(),
+                                                id.name(),
+                                                address,
+                                                fingerprint,
+                                                null,
+                                                self || known.ids().contains(id.toString()),
+                                                held.encrypts(),
+                                                held.refusal(),
+                                                held.holdings()),
+                                blocking))
                 .exceptionally(failure -> unreachable(id, address, cause(failure)));
     }
 
     private static Holder unreachable(MemberId id, String address, String why) {
-        return new Holder(id.toString(), id.name(), address, null, why, false, null, List.of());
+        return new Holder(id.toString(), id.name(), address, null, why, false, false, null, List.of());
     }
 
     private String fingerprint(MemberSettings.Member other) {
@@ -199,18 +207,27 @@ public final class KeySender {
         String name = receiver.get().id().name();
         List<String> problems = new CopyOnWriteArrayList<>();
         CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
-        for (int from = 0; from < gifts.size(); from += KEYS_IN_A_CALL) {
-            GivenKeys part = new GivenKeys(gifts.subList(from, Math.min(from + KEYS_IN_A_CALL, gifts.size())));
+        for (int from = 0; from < gifts.size(); from += GivenKeys.MOST) {
+            GivenKeys part = new GivenKeys(gifts.subList(from, Math.min(from + GivenKeys.MOST, gifts.size())));
             sent = sent.thenCompose(before -> give(receiver.get(), String.valueOf(delivery.fingerprint()), part))
                     .thenAccept(taken -> Objects.requireNonNullElse(taken.refusals(), List.of("it is starting"))
                             .forEach(why -> problems.add(name + " refuses: " + why)));
         }
-        return sent.handle((done, failure) -> {
-            if (failure != null) {
-                problems.add(name + " is unreachable, or its certificate is not the confirmed one: " + cause(failure));
-            }
-            return problems;
-        });
+        return sent.handleAsync(
+                (done, failure) -> {
+                    if (failure != null) {
+                        problems.add(name + " is unreachable, or its certificate is not the confirmed one: "
+                                + cause(failure));
+                    } else if (!gifts.isEmpty()) {
+                        known.confirmed(
+                                delivery.member(),
+                                holders().stream()
+                                        .map(one -> one.id().toString())
+                                        .toList());
+                    }
+                    return problems;
+                },
+                blocking);
     }
 
     private CompletableFuture<TakenKeys> give(MemberSettings.Member receiver, String fingerprint, GivenKeys part) {

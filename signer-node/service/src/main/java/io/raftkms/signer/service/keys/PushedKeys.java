@@ -19,6 +19,7 @@ import io.raftkms.signer.config.KeySettings;
 import io.raftkms.signer.config.KeySettings.SoftsignSettings;
 import io.raftkms.signer.config.KeySettings.ThresholdSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -26,6 +27,7 @@ import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -41,7 +43,8 @@ import java.util.stream.Stream;
 /**
  * The keys and shares that were pushed to this member: {@code pushed-keys/ADDRESS.key} and {@code ADDRESS.share} in its home.
  * They are ordinary key and share files. They are not in {@code data/}, because a recovery brings the data directories of all
- * members to one host. No file is ever replaced or deleted here. Thread-safe.
+ * members to one host. No key or share is ever replaced or deleted here. {@code ADDRESS.split} has the
+ * id of the split that a share came from, which is no secret. Thread-safe.
  *
  * <p>With a passphrase, all keys have one salt and all shares another, so that opening them needs two slow derivations.
  */
@@ -51,6 +54,7 @@ public final class PushedKeys {
 
     private static final String KEY = ".key";
     private static final String SHARE = ".share";
+    private static final String SPLIT = ".split";
     private static final int SALT_BYTES = 16;
     /** A broken member must not fill the disks of the others. */
     private static final int MOST_FILES = 5000;
@@ -128,6 +132,19 @@ public final class PushedKeys {
         return seed;
     }
 
+    /** Null if the share was not pushed by a split. */
+    String splitId(ConsensusPublicKey key) {
+        try {
+            String id = secrets.readUnchecked(
+                    file(configuration.get(), key, SPLIT),
+                    FileKind.KEY_SHARE,
+                    bytes -> new String(bytes, StandardCharsets.US_ASCII));
+            return id.matches(KeyGift.SPLIT_ID) ? id : null;
+        } catch (KeyFaultException none) {
+            return null;
+        }
+    }
+
     ShareKeyFile readShare(ConsensusPublicKey key) throws KeyFaultException {
         return ShareKeyFile.open(secrets, shareFile(key), passphrases, passphraseFile());
     }
@@ -175,17 +192,28 @@ public final class PushedKeys {
             create(
                     keyFile(seed.publicKey()),
                     keyLock.map(lock -> EncryptedKeyFile.of(seed, lock, random).encode())
-                            .orElseGet(() -> SoftsignKey.encode(seed)));
+                            .orElseGet(() -> SoftsignKey.encode(seed)),
+                    false);
         }
 
-        /** @param shares none for a member that waits for a repair */
-        void store(ConsensusPublicKey key, int threshold, List<KeyShare> shares) throws KeyFaultException {
+        /** Call it before the share is stored. */
+        void noteSplit(ConsensusPublicKey key, String id) throws KeyFaultException {
+            create(file(configuration.get(), key, SPLIT), id.getBytes(StandardCharsets.US_ASCII), true);
+        }
+
+        /**
+         * @param shares none for a member that waits for a repair
+         * @param fills whether the caller has seen that the file exists and has no share
+         */
+        void store(ConsensusPublicKey key, int threshold, List<KeyShare> shares, boolean fills)
+                throws KeyFaultException {
             if (encrypts() && shareLock.isEmpty()) {
                 shareLock = Optional.of(lock(SHARE));
             }
             create(
                     shareFile(key),
-                    ShareFile.of(key, threshold, shares, shareLock, random).encode());
+                    ShareFile.of(key, threshold, shares, shareLock, random).encode(),
+                    fills);
         }
 
         /** Takes the salt from a file of this kind that the passphrase opens, so a member never has two passphrases. */
@@ -235,9 +263,9 @@ public final class PushedKeys {
         }
 
         /** The file appears under its name only when it is complete, so a push can be repeated after a crash. */
-        private void create(Path file, byte[] content) throws KeyFaultException {
+        private void create(Path file, byte[] content, boolean mayReplace) throws KeyFaultException {
             try {
-                if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
+                if (!mayReplace && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
                     throw new KeyFaultException(
                             MessageCode.FILE_EXISTS, file + " already exists, and a key is never overwritten");
                 }
@@ -264,23 +292,38 @@ public final class PushedKeys {
         List<Path> files = new ArrayList<>(stored);
         now.keyFiles().forEach(key -> files.add(key.path()));
         now.shareFiles().forEach(share -> files.add(share.path()));
-        Optional<Path> encrypted = files.stream().filter(this::isEncrypted).findFirst();
+        Optional<Path> encrypted = Stream.concat(
+                        now.keyFiles().stream()
+                                .filter(key -> key.passphraseFile().isPresent())
+                                .map(SoftsignSettings::path),
+                        now.shareFiles().stream()
+                                .filter(share -> share.passphraseFile().isPresent())
+                                .map(ThresholdSettings::path))
+                .findFirst();
+        for (Path file : files) {
+            try {
+                encrypted = encrypted.isEmpty() && isEncrypted(file) ? Optional.of(file) : encrypted;
+            } catch (KeyFaultException e) {
+                // A new member has tables for key files that it never got. Any other fault leaves the question open.
+                boolean damagedPush = e.fault() == MessageCode.KEY_DAMAGED && stored.contains(file);
+                if (e.fault() != MessageCode.KEY_MISSING && !damagedPush) {
+                    throw new KeyFaultException(
+                            e.fault(), e.getMessage() + "; it may be encrypted, so this member stores no plain key");
+                }
+            }
+        }
         if (encrypted.isPresent()) {
             throw new KeyFaultException(
                     MessageCode.KEY_PASSPHRASE_MISSING,
-                    encrypted.get() + " is encrypted, so this member stores no plain key. Set passphrase_file under"
+                    encrypted.get()
+                            + " is encrypted or has a passphrase, so this member stores no plain key. Set passphrase_file under"
                             + " [pushed_keys] in " + now.file() + " and run raftkms reload, or give its service the"
                             + " credential " + CREDENTIAL);
         }
     }
 
-    /** A file that cannot be read counts as plain: no member signs with it. */
-    private boolean isEncrypted(Path file) {
-        try {
-            return secrets.readUnchecked(file, FileKind.CONSENSUS_KEY, PushedKeys::isEncrypted);
-        } catch (KeyFaultException unreadable) {
-            return false;
-        }
+    private boolean isEncrypted(Path file) throws KeyFaultException {
+        return secrets.readUnchecked(file, FileKind.CONSENSUS_KEY, PushedKeys::isEncrypted);
     }
 
     private static boolean isEncrypted(byte[] content) throws FileFormatException {

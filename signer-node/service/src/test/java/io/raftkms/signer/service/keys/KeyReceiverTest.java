@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.keys;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
@@ -52,7 +53,7 @@ class KeyReceiverTest {
     void aMemberThatWasStartedWithoutKeysOrHasNoVoteStoresNothing() throws Exception {
         Configuration configuration = configuration("");
 
-        List<String> keyless = give(configuration, true, OTHER, KeyGift.whole(key));
+        List<String> keyless = give(configuration, true, OTHER, KeyGift.whole(key), KeyGift.whole(key));
         member.listens(FakeMember.SELF);
         List<String> listener = give(configuration, false, OTHER, KeyGift.whole(key));
 
@@ -71,7 +72,7 @@ class KeyReceiverTest {
                 .asString()
                 .contains("knows no chain");
         chains.put("c", chain(key, null));
-        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split)))
+        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
                 .singleElement()
                 .asString()
                 .contains("uses it whole");
@@ -97,11 +98,13 @@ class KeyReceiverTest {
             gifts.add(
                     split
                             ? KeyGift.share(
-                                    Shares.split(one.copy(), 2, 3, random).get(0), List.of())
+                                    Shares.split(one.copy(), 2, 3, random).get(0), List.of(), null)
                             : KeyGift.whole(one));
         }
 
-        for (List<KeyGift> part : List.of(gifts.subList(0, 2), gifts.subList(2, 200))) {
+        assertThatIllegalArgumentException().isThrownBy(() -> new GivenKeys(gifts));
+        for (int from = 0; from < gifts.size(); from += 50) {
+            List<KeyGift> part = gifts.subList(from, from + 50);
             assertThat(give(configuration, false, FakeMember.SELF, part.toArray(KeyGift[]::new)))
                     .isEmpty();
         }
@@ -145,6 +148,38 @@ class KeyReceiverTest {
         Files.delete(file);
         assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
         assertThat(audit).containsExactly("stored", "refused", "stored", "stored");
+    }
+
+    @Test
+    void onlyTheOwnOperatorFillsAnEmptyShareFile() throws Exception {
+        Configuration configuration = configuration("");
+        List<KeyShare> split = Shares.split(key.copy(), 2, 3, random);
+        chains.put("c", chain(key, 2));
+        assertThat(give(configuration, false, OTHER, KeyGift.emptyShare(key.publicKey(), 2)))
+                .isEmpty();
+
+        assertThat(give(configuration, false, OTHER, KeyGift.share(split.get(0), split, null)))
+                .hasSize(1);
+        assertThat(give(configuration, false, FakeMember.SELF, KeyGift.share(split.get(0), List.of(), null)))
+                .isEmpty();
+        assertThat(give(configuration, false, FakeMember.SELF, KeyGift.share(split.get(1), List.of(), null)))
+                .singleElement()
+                .asString()
+                .contains("never overwritten");
+    }
+
+    @Test
+    void noPlainKeyIsStoredWhileAConfiguredKeyFileCannotBeRead() throws Exception {
+        Configuration configuration =
+                configuration("[[chain]]\nid = \"c\"\n[[providers.softsign]]\nchain_ids = [\"c\"]\npath = \"own\"\n");
+        Path own = Files.createDirectory(home.resolve("own"));
+
+        assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
+                .singleElement()
+                .asString()
+                .contains("may be encrypted");
+        Files.delete(own);
+        assertThat(give(configuration, false, OTHER, KeyGift.whole(key))).isEmpty();
     }
 
     private List<String> give(Configuration configuration, boolean keyless, MemberId from, KeyGift... gifts) {
