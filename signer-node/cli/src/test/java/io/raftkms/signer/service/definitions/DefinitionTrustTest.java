@@ -2,8 +2,8 @@ package io.raftkms.signer.service.definitions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.cli.home.CertificateAuthority;
 import io.raftkms.signer.cli.home.Credential;
@@ -13,11 +13,9 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-
-import io.raftkms.consensus.ledger.Definition;
-import java.util.Optional;
 
 /** One test for each row of the table in {@link DefinitionTrust}. */
 class DefinitionTrustTest {
@@ -48,25 +46,40 @@ class DefinitionTrustTest {
     void acceptsANewerDefinitionAndTheSameOneSignedAgain() throws Exception {
         SignedDefinition known = signed(authority, VOTER, CLUSTER, 5, 2, IN_USE);
 
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 7, GONE), known)).isEmpty();
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 5, 2, IN_USE), known)).isEmpty();
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 7, GONE), known))
+                .isEmpty();
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 5, 2, IN_USE), known))
+                .isEmpty();
     }
 
     @Test
     void refusesAReplayAndAChangeByAMemberThatMissedOne() throws Exception {
         SignedDefinition known = signed(authority, VOTER, CLUSTER, 5, 2, GONE);
 
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 2, 0, IN_USE), known)).get().asString().contains("not above 5");
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 5, 2, IN_USE), known)).get().asString().contains("not above 5");
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 2, IN_USE), known)).get().asString().contains("did not have number 5");
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 2, 0, IN_USE), known))
+                .get()
+                .asString()
+                .contains("not above 5");
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 5, 2, IN_USE), known))
+                .get()
+                .asString()
+                .contains("not above 5");
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 2, IN_USE), known))
+                .get()
+                .asString()
+                .contains("did not have number 5");
     }
 
     @Test
     void refusesANumberThatNoLaterDefinitionCouldExceedAndAnotherName() throws Exception {
         SignedDefinition known = signed(authority, VOTER, CLUSTER, 5, 2, IN_USE);
 
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, Long.MAX_VALUE, 5, GONE), known)).get().asString().contains("above the index");
-        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 5, GONE.withId("c-2")), known)).contains("it defines chain.c-2");
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, Long.MAX_VALUE, 5, GONE), known))
+                .get()
+                .asString()
+                .contains("above the index");
+        assertThat(refusal(signed(authority, VOTER, CLUSTER, 9, 5, GONE.withId("c-2")), known))
+                .contains("it defines chain.c-2");
     }
 
     @Test
@@ -75,10 +88,16 @@ class DefinitionTrustTest {
         SignedDefinition genuine = signed(authority, VOTER, CLUSTER, 9, 5, GONE);
         String serial = genuine.envelope().signer().getSerialNumber().toString(16);
 
-        assertThat(refusal(signed(authority, WITNESS, CLUSTER, 9, 5, GONE), known)).contains("its signer is not a voter with keys");
-        assertThat(refusal(signed(authority, REMOVED, CLUSTER, 9, 5, GONE), known)).contains("its signer is not a voter with keys");
-        assertThat(refusal(signed(authority, VOTER, "another", 9, 5, GONE), known)).contains("it is of another cluster");
-        assertThat(refusal(signed(authority(), VOTER, CLUSTER, 9, 5, GONE), known)).get().asString().contains("not from this cluster's CA");
+        assertThat(refusal(signed(authority, WITNESS, CLUSTER, 9, 5, GONE), known))
+                .contains("its signer is not a voter with keys");
+        assertThat(refusal(signed(authority, REMOVED, CLUSTER, 9, 5, GONE), known))
+                .contains("its signer is not a voter with keys");
+        assertThat(refusal(signed(authority, VOTER, "another", 9, 5, GONE), known))
+                .contains("it is of another cluster");
+        assertThat(refusal(signed(authority(), VOTER, CLUSTER, 9, 5, GONE), known))
+                .get()
+                .asString()
+                .contains("not from this cluster's CA");
         assertThat(trust(Set.of(serial)).distrust(genuine)).contains("the certificate of its signer is revoked");
     }
 
@@ -87,7 +106,8 @@ class DefinitionTrustTest {
     }
 
     private DefinitionTrust trust(Set<String> revoked) {
-        return new DefinitionTrust(CLUSTER, Set.of(VOTER, WITNESS), List.of(authority.credential().certificate()), revoked);
+        return new DefinitionTrust(
+                CLUSTER, Set.of(VOTER, WITNESS), List.of(authority.credential().certificate()), revoked);
     }
 
     private SignedDefinition signed(
@@ -97,13 +117,13 @@ class DefinitionTrustTest {
         DefinitionStatement statement = new DefinitionStatement(
                 DefinitionStatement.FORMAT,
                 cluster,
-                number, basedOn,
+                number,
+                basedOn,
                 signer.toString(),
                 Instant.now().toString(),
                 chain,
                 null);
-        return SignedDefinition.sign(statement, credential.certificate(), credential.key(), random)
-                ;
+        return SignedDefinition.sign(statement, credential.certificate(), credential.key(), random);
     }
 
     private CertificateAuthority authority() {

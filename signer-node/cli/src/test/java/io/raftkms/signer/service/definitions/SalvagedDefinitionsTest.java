@@ -90,7 +90,8 @@ class SalvagedDefinitionsTest {
         DefinitionStatement statement = new DefinitionStatement(
                 DefinitionStatement.FORMAT,
                 cluster,
-                number, 0,
+                number,
+                0,
                 signer.toString(),
                 Instant.now().toString(),
                 chain,

@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.audit;
 
-import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.ConsensusPublicKey;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
@@ -14,7 +12,9 @@ import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.RefusalReason;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage;

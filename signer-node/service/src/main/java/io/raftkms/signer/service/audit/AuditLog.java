@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.audit;
 
-import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.consensus.AppliedObserver;
 import io.raftkms.consensus.AppliedObserver.AppliedEntry;
 import io.raftkms.consensus.DaemonThreads;
@@ -9,6 +8,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.config.AuditSettings;
 import io.raftkms.signer.service.audit.AuditEvents.AuditEvent;

@@ -1,16 +1,16 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.service.api.KeyHolding;
-import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.UnknownEntryException;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.api.FileChainsReport;
+import io.raftkms.signer.service.api.KeyGift;
+import io.raftkms.signer.service.api.KeyHolding;
 import io.raftkms.signer.service.api.LiveReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.signing.peer.Codec;
@@ -173,8 +173,20 @@ public final class PeerCalls {
             AdminReply.NOT_TAKEN);
 
     /** The calls in the order of the table. */
-    public static final List<PeerCall<?, ?>> ALL =
-            List.of(FACTS, ANSWERS, MINUTES, MEMBERS, FILE_CHAINS, REVOKED_RELAYS, RETURN_GUESS, DRILL, SHARES, HELD_KEYS, GIVE_KEYS, DEFINE, COMMAND);
+    public static final List<PeerCall<?, ?>> ALL = List.of(
+            FACTS,
+            ANSWERS,
+            MINUTES,
+            MEMBERS,
+            FILE_CHAINS,
+            REVOKED_RELAYS,
+            RETURN_GUESS,
+            DRILL,
+            SHARES,
+            HELD_KEYS,
+            GIVE_KEYS,
+            DEFINE,
+            COMMAND);
 
     private PeerCalls() {}
 
@@ -261,8 +273,10 @@ public final class PeerCalls {
 
     /** Also refuses the JSON value null. */
     private static <T> Codec<T> jsonObject(Class<T> type) {
-        return new Codec<>(AdminJson::bytes, bytes -> Optional.ofNullable(AdminJson.read(bytes, type))
-                .orElseThrow(() -> new IllegalArgumentException("it is empty")));
+        return new Codec<>(
+                AdminJson::bytes,
+                bytes -> Optional.ofNullable(AdminJson.read(bytes, type))
+                        .orElseThrow(() -> new IllegalArgumentException("it is empty")));
     }
 
     private static byte[] ascii(String text) {

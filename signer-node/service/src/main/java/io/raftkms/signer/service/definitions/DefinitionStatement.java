@@ -16,7 +16,8 @@ import java.util.Objects;
 public record DefinitionStatement(
         String format,
         String clusterId,
-        long number, long basedOn,
+        long number,
+        long basedOn,
         String member,
         String madeAt,
         ChainDefinition chain,
@@ -28,7 +29,8 @@ public record DefinitionStatement(
                 || clusterId == null
                 || member == null
                 || madeAt == null
-                || basedOn < 0 || number <= basedOn
+                || basedOn < 0
+                || number <= basedOn
                 || (chain == null) == (relay == null)) {
             throw new IllegalArgumentException("it is not a definition of the format \"" + FORMAT + "\"");
         }

@@ -1,11 +1,11 @@
 package io.raftkms.signer.service.definitions;
 
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.ledger.Definition;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import io.raftkms.consensus.ledger.Definition;
 
 /**
  * Decides whether a member accepts a definition from the log.
@@ -41,7 +41,8 @@ record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certific
             return Optional.empty();
         }
         if (offered.number() <= known.number()) {
-            return Optional.of("its number " + offered.number() + " is not above " + known.number() + ", which this member has");
+            return Optional.of(
+                    "its number " + offered.number() + " is not above " + known.number() + ", which this member has");
         }
         return offered.basedOn() < known.number()
                 ? Optional.of("its author did not have number " + known.number() + ", which this member has")

@@ -71,7 +71,14 @@ final class DefinitionWriter {
 
     private SignedDefinition sign(long number, long basedOn, ChainDefinition chain, RelayDefinition relay) {
         DefinitionStatement statement = new DefinitionStatement(
-                DefinitionStatement.FORMAT, settings.clusterId(), number, basedOn, member.self().toString(), clock.instant().toString(), chain, relay);
+                DefinitionStatement.FORMAT,
+                settings.clusterId(),
+                number,
+                basedOn,
+                member.self().toString(),
+                clock.instant().toString(),
+                chain,
+                relay);
         try {
             // Read anew every time, since certificates are renewed while the member runs.
             return SignedDefinition.sign(

@@ -24,7 +24,6 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,13 +31,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The definitions of chains and relays on a running member. One thread follows the ledger, accepts what {@link
@@ -123,7 +122,9 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
             Optional<ChainDefinition> before =
                     present.map(one -> one.statement().chain());
             ChainDefinition next = change.apply(before);
-            return before.equals(Optional.of(next)) ? writer.signAgain(present.orElseThrow()) : writer.sign(present, next, null);
+            return before.equals(Optional.of(next))
+                    ? writer.signAgain(present.orElseThrow())
+                    : writer.sign(present, next, null);
         });
     }
 
@@ -133,7 +134,9 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
             Optional<RelayDefinition> before =
                     present.map(one -> one.statement().relay());
             RelayDefinition next = change.apply(before);
-            return before.equals(Optional.of(next)) ? writer.signAgain(present.orElseThrow()) : writer.sign(present, null, next);
+            return before.equals(Optional.of(next))
+                    ? writer.signAgain(present.orElseThrow())
+                    : writer.sign(present, null, next);
         });
     }
 
@@ -181,7 +184,8 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
                             MessageCode.DEFINITION_REFUSED, name + " is too long, or has another name");
                 }
                 requireAcceptable(wanted);
-                changed |= present.filter(one -> one.statement().isSameAs(wanted.statement())).isEmpty();
+                changed |= present.filter(one -> one.statement().isSameAs(wanted.statement()))
+                        .isEmpty();
                 DefineReply reply = writer.send(wanted, replaces);
                 if (reply.refusal() != null) {
                     throw new CommandException(MessageCode.DEFINITION_REFUSED, reply.refusal());
@@ -222,7 +226,10 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
 
     private DefinitionTrust currentTrust() throws MemberFaultException {
         return new DefinitionTrust(
-                settings.clusterId(), member.group().voters(), PemFiles.certificates(settings.tls().ca()), Set.copyOf(certificates.revoked()));
+                settings.clusterId(),
+                member.group().voters(),
+                PemFiles.certificates(settings.tls().ca()),
+                Set.copyOf(certificates.revoked()));
     }
 
     private void requireAccepted(String name) {
@@ -328,7 +335,8 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
             if (refusal == null) {
                 accepted.store(offered);
                 forgetProblem(name);
-                return present.filter(one -> one.statement().isSameAs(offered.statement())).isEmpty();
+                return present.filter(one -> one.statement().isSameAs(offered.statement()))
+                        .isEmpty();
             }
         } catch (IllegalArgumentException e) {
             refusal = "it has no valid signature, or a setting that this version of raftkms does not accept";

@@ -112,8 +112,10 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);
-        assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of()))).containsExactly(VOTER);
-        assertThat(admitted(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of()))).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of())))
+                .containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.GIVE_KEYS, new PeerCalls.GivenKeys(List.of())))
+                .containsExactly(VOTER);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/pause"))).containsExactly(VOTER, LISTENER, WITNESS);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/state/export"))).containsExactly(VOTER, LISTENER);
         assertThat(admitted(PeerCalls.COMMAND, command("/v1/resume"))).containsExactly(VOTER);
