@@ -269,7 +269,7 @@ class BadInputTest {
                         home -> Home.write(home.key(), "A".repeat(MEBIBYTE)),
                         "RK-1203",
                         12,
-                        "more than 4096 bytes"),
+                        "more than 16384 bytes"),
                 start(
                         "directory for a key",
                         home -> Home.directoryInsteadOf(home.key()),
