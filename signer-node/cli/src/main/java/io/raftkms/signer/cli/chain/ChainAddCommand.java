@@ -199,7 +199,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         opened.add(given);
         ChainDefinition wanted;
         try {
-            wanted = exists ? repeated(before, given, known) : settings.applyTo(start(chain, given), known.freePorts());
+            wanted = exists
+                    ? repeated(before, given, known)
+                    : settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
         } catch (IllegalArgumentException e) {
             if (from == null) {
                 throw usage(e.getMessage());
@@ -215,7 +217,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         ChainChanges.requireAllowed(
                 List.of(present),
                 ChainDraft.plain(present.id(), given.publicKey().hex(), given.threshold()));
-        ChainDefinition wanted = settings.applyTo(present, known.freePorts());
+        ChainDefinition wanted = settings.applyTo(present, known.defaultPorts(present.id()));
         if (!wanted.equals(present)) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,

@@ -183,9 +183,20 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         try {
             ChainDefinition wanted = own.definition(publicKey, threshold(publicKey, known));
             files.members().forEach(member -> requireSame(wanted, member));
+            requireNoLimitForRelays(wanted, known);
             return wanted;
         } catch (IllegalArgumentException e) {
             throw staysInFile(e.getMessage());
+        }
+    }
+
+    /** In a file, {@code max_height} limits one node. In a definition, it also limits the nodes of relays. */
+    private static void requireNoLimitForRelays(ChainDefinition wanted, KnownChains known) {
+        for (RelayReport relay : known.status().relays()) {
+            if (wanted.maxHeight() != null && relay.chains().contains(wanted.id())) {
+                throw staysInFile(
+                        "it has a max_height, which in the cluster would also stop the nodes of relay " + relay.name());
+            }
         }
     }
 
@@ -243,7 +254,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         if (own.commits().stream()
                 .flatMap(commits -> commits.addresses().stream())
                 .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            keep.add("Keep its [[chain]] table: an rpc address with a path or a user name stays in the file.");
+            keep.add("Keep its [[chain]] table: an rpc address with a path stays in the file.");
         }
         boolean tablesCanGo = keep.isEmpty();
         if (tablesCanGo && !(own.keyFormat() instanceof KeyFormat.Hex)) {

@@ -4,10 +4,10 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -18,7 +18,8 @@ final class ChainOptions {
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "The relay on the node's host, and the loopback port on which the node listens for it."
-                    + " Default port: one that no other chain uses. Repeat for several nodes.")
+                    + " Default port: the one that the relay dials for this chain, or else one that no other chain uses."
+                    + " Repeat for several nodes.")
     private List<String> relays;
 
     @Option(
@@ -117,14 +118,14 @@ final class ChainOptions {
     /**
      * The chain with the given options. A list that is given replaces the chain's list.
      *
-     * @param freePorts for relays that are given without a port, and that the chain does not use yet
+     * @param defaultPort by name, for relays that are given without a port, and that the chain does not name yet
      * @throws IllegalArgumentException with a sentence for operators
      */
-    ChainDefinition applyTo(ChainDefinition chain, Iterator<Integer> freePorts) {
+    ChainDefinition applyTo(ChainDefinition chain, ToIntFunction<String> defaultPort) {
         ChainDraft draft = new ChainDraft(chain);
         if (relays != null || noRelay) {
             draft.relays = orEmpty(relays).stream()
-                    .map(relay -> relayNode(relay, chain, freePorts))
+                    .map(relay -> relayNode(relay, chain, defaultPort))
                     .toList();
         }
         if (validators != null || noValidator) {
@@ -173,14 +174,14 @@ final class ChainOptions {
         return new RelayNode(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
     }
 
-    private static RelayNode relayNode(String text, ChainDefinition chain, Iterator<Integer> freePorts) {
+    private static RelayNode relayNode(String text, ChainDefinition chain, ToIntFunction<String> defaultPort) {
         if (text.contains(":")) {
             return relayNode(text);
         }
         return chain.relays().stream()
                 .filter(node -> node.relay().equals(text))
                 .findFirst()
-                .orElseGet(() -> new RelayNode(text, freePorts.next()));
+                .orElseGet(() -> new RelayNode(text, defaultPort.applyAsInt(text)));
     }
 
     private static List<String> orEmpty(List<String> values) {

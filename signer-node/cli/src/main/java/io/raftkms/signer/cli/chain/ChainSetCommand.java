@@ -62,7 +62,7 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
         KnownChains known = new KnownChains(cluster);
         ChainDefinition wanted;
         try {
-            wanted = settings.applyTo(before, known.freePorts());
+            wanted = settings.applyTo(before, known.defaultPorts(id));
         } catch (IllegalArgumentException e) {
             throw usage(e.getMessage());
         }

@@ -16,6 +16,7 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
@@ -31,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -143,10 +145,52 @@ final class KnownChains {
     }
 
     /**
+     * The port for each relay that is named without one: the port that it dials for this chain now, so that it keeps its
+     * link, or else a free one. The function throws {@link CommandException} if no single port stands for its links.
+     */
+    ToIntFunction<String> defaultPorts(String id) {
+        Iterator<Integer> free = freePorts();
+        return relay -> presentPort(relay, id).orElseGet(free::next);
+    }
+
+    private Optional<Integer> presentPort(String relay, String id) {
+        List<String> addresses = status.relays().stream()
+                .filter(one -> one.name().equals(relay))
+                .flatMap(one -> one.links().stream())
+                .filter(link -> link.chainId().equals(id))
+                .map(LinkFacts::validator)
+                .distinct()
+                .toList();
+        String dials = "relay " + relay + " dials " + String.join(" and ", addresses) + " for " + id;
+        if (addresses.stream().anyMatch(address -> loopbackPort(address).isEmpty())) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    dials + ", and a definition can name only a plain TCP port on loopback",
+                    "Give a port: --relay " + relay + ":PORT. The relay uses it only after you have deleted the chain's"
+                            + " [[validator]] from its relay.toml.");
+        }
+        List<Integer> ports = addresses.stream()
+                .flatMap(address -> loopbackPort(address).stream())
+                .distinct()
+                .toList();
+        if (ports.size() > 1) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    dials,
+                    "Give --relay " + relay + ":PORT for each node that it should keep.");
+        }
+        return ports.stream().findFirst();
+    }
+
+    private Optional<Integer> loopbackPort(String address) {
+        return ValidatorAddress.parse(address, file.home()).flatMap(RelayNodes::loopbackPort);
+    }
+
+    /**
      * Ports that no relay uses, since two relays can share a host. The port of a removed chain is not reused: its node may
      * still run.
      */
-    Iterator<Integer> freePorts() {
+    private Iterator<Integer> freePorts() {
         Set<Integer> used = new HashSet<>(portsInFiles);
         planned.values().forEach(chain -> chain.relays().forEach(node -> used.add(node.port())));
         return IntStream.iterate(FIRST_RELAY_PORT, port -> port + 1)
@@ -177,13 +221,24 @@ final class KnownChains {
                 warnings.add("The cluster has not admitted a relay " + node.relay() + ". " + howToAdmit(node.relay()));
             }
         }
+        status.relays().stream()
+                .filter(relay -> !chain.removed() && relay.reachable())
+                .filter(relay ->
+                        relay.links().stream().anyMatch(link -> link.chainId().equals(chain.id())))
+                .map(RelayReport::name)
+                .filter(name ->
+                        chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
+                .distinct()
+                .forEach(
+                        name -> warnings.add("Relay " + name + " has a link for this chain, but the definition does not"
+                                + " name it. If its certificate from the CA names the chain, it goes on getting signatures. To end"
+                                + " that link, delete the chain's [[validator]] from its relay.toml and reload it."));
         if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
             warnings.add("A node on noise:// admits one identity. Every member needs the same identity key, by default "
                     + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
         if (chain.stopOnForeignSignature()
                 && chain.rpc().isEmpty()
-                && chain.relays().isEmpty()
                 && file.chain(chain.id()).flatMap(ChainSettings::commits).isEmpty()) {
             warnings.add("stop_on_foreign_signature has no effect without rpc.");
         }

@@ -51,8 +51,8 @@ final class TmkmsChains {
         if (chain.commits().stream()
                 .flatMap(commits -> commits.addresses().stream())
                 .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            notes.add(
-                    "An rpc address with a path or a user name was left out. Put it into each member's raftkms.toml.");
+            notes.add("An rpc address with a path or a user name was left out. Put one with a path into each"
+                    + " member's raftkms.toml; a user name is not supported.");
         }
         List<String> sockets = file.validators().stream()
                 .filter(node -> node.chainId().equals(chain.id()) && node.address() instanceof ValidatorAddress.Unix)

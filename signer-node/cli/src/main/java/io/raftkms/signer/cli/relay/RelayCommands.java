@@ -206,6 +206,10 @@ final class RelayCommands {
                 text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
                 text.println(
                         "Copy its files to tls/ in the relay's home, for the relay's user only, and restart the relay.");
+                text.println(
+                        "This is a new key. If the old key is admitted, the relay loses the chains that it has through"
+                                + " that admission at the restart. To keep them, run this on a member with keys when you restart it:");
+                text.println("  " + renewed.admittingCommand() + " --replace");
             });
             return ExitCode.OK.code();
         }

@@ -65,7 +65,8 @@ class RelayCommandsTest {
 
     @Test
     void renewsWithANewKeyAndOverwritesNothing() throws Exception {
-        run(0, "cluster relay renew relay:node --ca out/ca --chain-id c-1 --chain-id c-2 --out new");
+        CommandRun renewed =
+                run(0, "cluster relay renew relay:node --ca out/ca --chain-id c-1 --chain-id c-2 --out new");
         CommandRun again = run(11, "cluster relay renew node --ca out/ca --chain-id c-1 --out out/relay");
 
         assertThat(identity("new").chains()).containsExactly("c-1", "c-2");
@@ -73,6 +74,7 @@ class RelayCommandsTest {
                 .content()
                 .isNotEqualTo(Files.readString(directory.resolve("out/relay/tls/relay.key")));
         assertThat(again.err()).contains("out/relay");
+        assertThat(renewed.out()).contains(identity("new").admittingCommand() + " --replace");
     }
 
     @Test

@@ -174,6 +174,36 @@ class AdmittedRelayTest {
         assertThat(metrics()).contains(StatusScene.CHAIN);
     }
 
+    @Test
+    void chainCommandsRespectTheLinkThatARelayHasFromItsFile() throws Exception {
+        start("--relay node");
+        startRelay("m/relay");
+        scene.signing();
+        soon().until(() -> !scene.report("a").relays().isEmpty());
+        String node = configuration.validators().get(0).address().toString();
+        String set = "chain set " + StatusScene.CHAIN + on("a");
+
+        String limited = "\n[[validator]]\nchain_id = \"%s\"\naddr = \"%s\"\nmax_height = \"99\"\n"
+                .formatted(StatusScene.CHAIN, node);
+        scene.edit(text -> text + limited);
+        Run adopt = scene.run("chain adopt" + on("a"));
+        assertThat(adopt.exitCode()).isEqualTo(22);
+        assertThat(adopt.out() + adopt.err()).contains("would also stop the nodes of relay node");
+        scene.edit(text -> text.replace(limited, ""));
+        scene.works("chain adopt" + on("a"));
+
+        assertThat(scene.works(set + " --relay node"))
+                .contains("node" + node.substring(node.lastIndexOf(':')))
+                .doesNotContain("does not name it");
+        assertThat(scene.works(set + " --no-relay")).contains("Relay node has a link for this chain");
+
+        String socket = "unix://" + directory.resolve("node.sock");
+        Files.writeString(
+                configuration.file(), Files.readString(configuration.file()).replace(node, socket));
+        scene.works("reload -c " + configuration.file());
+        soon().untilAsserted(() -> refused(set + " --relay node --dry-run", 22, "relay node dials " + socket));
+    }
+
     private void start(String options) throws Exception {
         nodes = new TestValidators(Files.createDirectory(directory.resolve("nodes")), 1);
         scene = new StatusScene(directory, 3, options).start();

@@ -120,7 +120,9 @@ public final class RelayAdmissions implements RouteGroup {
                     MessageCode.DEFINITION_REFUSED,
                     "relay " + wanted.name() + " is admitted with another key, "
                             + present.get().fingerprint(),
-                    "If the new key replaces that one, add --replace. The relay with the old key then loses its chains at once.");
+                    "If the new key replaces that one, add --replace. The old key then loses the chains that it has"
+                            + " through its admission. It keeps those that a certificate from the CA names, until that"
+                            + " expires or the relay is revoked.");
         }
         return wanted;
     }

@@ -206,8 +206,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         if (trouble.isEmpty()) {
             contact.measured(tookNanos);
             learnKeys();
-            learnChains();
             learnMembers();
+            learnChains();
         }
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
     }
@@ -241,19 +241,28 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     }
 
     /**
-     * The leader's word counts. Without it, only what all members say that hear a leader: one that lags behind must not
-     * take a link away.
+     * The leader's word counts. Without it, only what all members say that hear a leader. To remove or change a chain,
+     * they must also be a majority: one that lags behind must not take a link away.
      */
     private void learnChains() {
-        List<ToRelay> informed = answering()
-                .map(contact -> contact.said.orElseThrow())
-                .filter(said -> said.hearsLeader() && said.chains() != null)
+        List<Contact> sources = answering()
+                .filter(contact -> contact.said
+                        .filter(said -> said.hearsLeader() && said.chains() != null)
+                        .isPresent())
                 .toList();
+        List<ToRelay> informed =
+                sources.stream().map(contact -> contact.said.orElseThrow()).toList();
         if (informed.isEmpty() || informed.get(0).chains().equals(chains)) {
             return;
         }
         ToRelay first = informed.get(0);
-        if (first.leads() || informed.stream().allMatch(said -> said.chains().equals(first.chains()))) {
+        boolean agree = informed.stream().allMatch(said -> said.chains().equals(first.chains()));
+        boolean onlyAdds = Set.copyOf(first.chains()).containsAll(chains);
+        // relay.toml can name a member under a second address.
+        long votes = sources.stream()
+                .filter(contact -> voters.contains(contact.address))
+                .count();
+        if (first.leads() || (agree && (onlyAdds || votes >= majority()))) {
             chains = first.chains();
             chainsChanged.accept(chains);
         }

@@ -139,9 +139,13 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
                 LongStream.concat(node.maxHeight().stream(), limit).min());
     }
 
-    /** The port, if a definition could name this node. */
     private static Optional<Integer> loopbackPort(ValidatorSettings node) {
-        return node.address() instanceof ValidatorAddress.Tcp tcp
+        return loopbackPort(node.address());
+    }
+
+    /** The port, if a definition could name a relay's node at this address. */
+    public static Optional<Integer> loopbackPort(ValidatorAddress address) {
+        return address instanceof ValidatorAddress.Tcp tcp
                         && !tcp.isNoise()
                         && (SocketAddressText.isLoopback(tcp.host()) || SocketAddressText.isEveryAddress(tcp.host()))
                 ? Optional.of(tcp.port())

@@ -190,6 +190,20 @@ class KnownMembersTest {
     }
 
     @Test
+    void oneFollowerCanAddAChainButOnlyAMajorityCanChangeOrRemoveIt() throws IOException {
+        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true));
+        List<RelayChain> moved = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(2), null, true));
+        start("", "a:1", "b:1", "c:1");
+        answer("b", 1, withChains(false, one));
+        answer("b", 1, withChains(false, moved));
+        answer("b", 1, withChains(false, List.of()));
+        assertThat(learnt).containsExactly(one);
+
+        answer("c", 1, withChains(false, List.of()));
+        assertThat(learnt).containsExactly(one, List.of());
+    }
+
+    @Test
     void refusesAnAnswerWithAPortThatIsNone() throws IOException {
         start("", "a:1");
         answer("a", 1, withChains(true, List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true))));
