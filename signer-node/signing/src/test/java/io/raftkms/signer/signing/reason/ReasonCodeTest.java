@@ -134,6 +134,6 @@ class ReasonCodeTest {
                 holder,
                 rpc,
                 halt,
-                new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")));
+                new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")), false);
     }
 }
