@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>validator nodes on unix sockets,
- *   <li>{@code rpc} addresses with a path or a user name,
+ *   <li>{@code rpc} addresses with a path,
  *   <li>the identity key of links, and the form in which keys are logged.
  * </ul>
  *
