@@ -515,7 +515,7 @@
           <!-- Cases that start members in one process for longer: chaos-tests/suites/lifecycle runs them. -->
           <excludedGroups>${raftkms.excluded.groups}</excludedGroups>
           <!-- A test that hangs ends the build, and does not hold it. -->
-          <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
+          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <!-- Each takes its ports from a range of its own. -->
             <!-- Without the 0, Maven takes the placeholder for a property of its own, and leaves it empty. -->

@@ -136,7 +136,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             one.notes().forEach(note -> out.println("  " + note));
             one.nodes().forEach(node -> node.print(out));
             if (one.next() != null) {
-                out.println("  Stop the old signer for good, then run:");
+                out.println(
+                        "  Next, take it over. With --state, stop the old signer first; otherwise it tells you when:");
                 out.println("    " + one.next());
             }
         }

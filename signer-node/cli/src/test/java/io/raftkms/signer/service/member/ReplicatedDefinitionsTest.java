@@ -59,7 +59,10 @@ class ReplicatedDefinitionsTest {
             forge(members, older);
             awaitOnAll(
                     members,
-                    one -> assertThat(one.warnings()).singleElement().asString().contains("RK-2521", "is not above"));
+                    one -> assertThat(one.warnings())
+                            .singleElement()
+                            .asString()
+                            .contains("RK-2521", "this member has not accepted the definition", "is not above"));
             forge(members, ByteString.copyFromUtf8(older.toStringUtf8().replaceFirst("\"number\":", "\"number\":9")));
             awaitOnAll(
                     members,
