@@ -141,6 +141,11 @@ public final class Member {
         return pages().status();
     }
 
+    /** Like {@link #status()}, for a member in another network namespace. Fails if the member is down or starting. */
+    public ClusterStatus statusOnSocket() throws IOException {
+        return ClusterStatus.parse(admin().get("/api/status"));
+    }
+
     public String metrics() throws InterruptedException {
         return pages().metrics();
     }

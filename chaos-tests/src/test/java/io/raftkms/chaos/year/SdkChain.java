@@ -50,9 +50,10 @@ final class SdkChain implements AutoCloseable {
     private String consensusAddress;
     private String operatorAddress;
 
-    SdkChain(Path binary, Path directory, String id) {
-        this.ours = new SdkNode(binary, directory, "ours");
-        this.other = new SdkNode(binary, directory, "other");
+    /** @param rpcHost the address on which the RPC of both nodes listens */
+    SdkChain(Path binary, Path directory, String id, String rpcHost) {
+        this.ours = new SdkNode(binary, directory, "ours", rpcHost);
+        this.other = new SdkNode(binary, directory, "other", rpcHost);
         this.directory = directory;
         this.id = id;
     }

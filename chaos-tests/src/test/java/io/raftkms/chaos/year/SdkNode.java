@@ -27,13 +27,18 @@ final class SdkNode {
     private final int p2pPort = FreePorts.take();
     private final Path binary;
     private final String name;
+    private final String rpcHost;
     private final Path home;
     private final Path log;
     private String signer = "";
     private volatile ChildProcess process;
 
-    /** @param directory for the home and the log, which are named after the node */
-    SdkNode(Path binary, Path directory, String name) {
+    /**
+     * @param directory for the home and the log, which are named after the node
+     * @param rpcHost the address on which RPC listens
+     */
+    SdkNode(Path binary, Path directory, String name, String rpcHost) {
+        this.rpcHost = rpcHost;
         this.binary = binary;
         this.name = name;
         this.home = directory.resolve(name);
@@ -54,7 +59,7 @@ final class SdkNode {
                 moniker = "%s"
                 log_level = "*:error,privval:info,x/slashing:info,x/evidence:info"
                 [rpc]
-                laddr = "tcp://127.0.0.1:%d"
+                laddr = "tcp://%s:%d"
                 pprof_laddr = ""
                 [p2p]
                 laddr = "tcp://127.0.0.1:%d"
@@ -70,7 +75,7 @@ final class SdkNode {
                 [tx_index]
                 indexer = "null"
                 """.formatted(
-                        name, rpcPort, p2pPort, peer, blockTime.toMillis(), blockTime.toMillis()));
+                        name, rpcHost, rpcPort, p2pPort, peer, blockTime.toMillis(), blockTime.toMillis()));
         Files.writeString(home.resolve("config/app.toml"), """
                 minimum-gas-prices = "0stake"
                 pruning = "nothing"
@@ -98,7 +103,7 @@ final class SdkNode {
     }
 
     String rpc() {
-        return "http://127.0.0.1:" + rpcPort;
+        return "http://" + rpcHost + ":" + rpcPort;
     }
 
     /** Sets priv_validator_laddr from the next start on; empty for the node's own key file. */

@@ -219,7 +219,7 @@ final class Signers implements AutoCloseable {
                 directory.resolve("relay.log"));
     }
 
-    private static void replace(Path file, String what, String with) throws IOException {
+    static void replace(Path file, String what, String with) throws IOException {
         String text = Files.readString(file);
         if (!text.contains(what)) {
             throw new IllegalStateException("no " + what.strip() + " in " + file);

@@ -39,11 +39,11 @@ public final class Year {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-        Map<String, String> options = options(arguments);
+        Map<String, String> options = options(OPTIONS, arguments);
         Program program = options.containsKey("--build") ? Program.of(Path.of(options.get("--build"))) : Program.find();
         Duration blockTime = Duration.ofMillis(Long.parseLong(options.getOrDefault("--block-ms", "1000")));
         Path directory = Workplace.create();
-        SdkChain chain = new SdkChain(Path.of(options.get("--simd")), directory, "year-1");
+        SdkChain chain = new SdkChain(Path.of(options.get("--simd")), directory, "year-1", "127.0.0.1");
         Signers signers = new Signers(program, directory);
         Runnable end = () -> {
             chain.close();
@@ -99,11 +99,12 @@ public final class Year {
         return last == null ? all : all.subList(0, names.indexOf(last) + 1);
     }
 
-    private static Map<String, String> options(String[] arguments) {
+    /** Reads options that each have a value. */
+    static Map<String, String> options(List<String> known, String[] arguments) {
         Map<String, String> options = new HashMap<>();
         for (int i = 0; i < arguments.length; i += 2) {
-            if (!OPTIONS.contains(arguments[i]) || i + 1 == arguments.length) {
-                throw new IllegalArgumentException("the options are " + OPTIONS + ", each with a value");
+            if (!known.contains(arguments[i]) || i + 1 == arguments.length) {
+                throw new IllegalArgumentException("the options are " + known + ", each with a value");
             }
             options.put(arguments[i], arguments[i + 1]);
         }

@@ -1,2 +1,2 @@
-/** A validator's year on a Cosmos SDK chain, judged by the chain's own slashing and evidence modules. */
+/** An operator's work on Cosmos SDK chains, judged by their commits and their own slashing and evidence modules. */
 package io.raftkms.chaos.year;
