@@ -74,8 +74,11 @@ final class ChainsLoad implements AutoCloseable {
         do {
             SimulatedValidator node = nodes.get(prevotes.size() % nodes.size());
             long height = heights.merge(node.chainId(), 1L, Long::sum);
-            ChainReport report = new ChainDriver(node, pace, ByteString.EMPTY, Clock.systemUTC()).run(height, 1, done -> {});
-            report.lost().forEach(loss -> lost.add(node.chainId() + " " + loss.at() + ": " + loss.outcome().why()));
+            ChainReport report =
+                    new ChainDriver(node, pace, ByteString.EMPTY, Clock.systemUTC()).run(height, 1, done -> {});
+            report.lost()
+                    .forEach(loss -> lost.add(node.chainId() + " " + loss.at() + ": "
+                            + loss.outcome().why()));
             prevotes.add(report.latency(Step.PREVOTE, 0.5));
         } while (goOn.test(prevotes.size()));
         return prevotes;

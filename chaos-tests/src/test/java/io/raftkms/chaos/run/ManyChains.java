@@ -51,7 +51,8 @@ public final class ManyChains {
     }
 
     public static void main(String[] arguments) throws IOException, InterruptedException, ExecutionException {
-        List<Integer> sizes = Stream.of(arguments).map(Integer::valueOf).sorted().toList();
+        List<Integer> sizes =
+                Stream.of(arguments).map(Integer::valueOf).sorted().toList();
         Program program = Program.find();
         Path directory = Workplace.create();
         System.out.printf(
@@ -72,7 +73,8 @@ public final class ManyChains {
                 print(all);
             }
             if (!load.lost().isEmpty()) {
-                failures.add(load.lost().size() + " requests got no signature; the first: " + load.lost().get(0));
+                failures.add(load.lost().size() + " requests got no signature; the first: "
+                        + load.lost().get(0));
             }
         }
         failures.addAll(beyondLimits(all));
@@ -197,7 +199,10 @@ public final class ManyChains {
         System.out.println();
         row("chains", all, one -> String.valueOf(one.chains()));
         System.out.println("|---".repeat(all.size() + 1) + "|");
-        row("prevote, p50", all, one -> String.format(Locale.ROOT, "%.1f ms", one.prevote().toNanos() / 1e6));
+        row(
+                "prevote, p50",
+                all,
+                one -> String.format(Locale.ROOT, "%.1f ms", one.prevote().toNanos() / 1e6));
         row("ratio", all, one -> String.format(Locale.ROOT, "%.2f", ratio(one, base)));
         row("memory of the largest member (VmRSS)", all, one -> one.megabytes() + " MB");
         for (String name : base.commands().keySet()) {

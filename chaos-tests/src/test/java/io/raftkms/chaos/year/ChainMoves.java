@@ -75,7 +75,9 @@ final class ChainMoves implements AutoCloseable {
         remove(second);
 
         for (SdkChain chain : chains()) {
-            assertThat(chain.standing().evidence()).as("evidence on %s", chain.id()).isEmpty();
+            assertThat(chain.standing().evidence())
+                    .as("evidence on %s", chain.id())
+                    .isEmpty();
         }
         blocks.assertAll();
     }
@@ -103,12 +105,18 @@ final class ChainMoves implements AutoCloseable {
      */
     private String add(SdkChain chain, boolean split, String... options) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("chain", "add", chain.id(), "--yes"));
-        words.addAll(List.of("--key", chain.ours().keyFile().toString(), "--rpc", chain.other().rpc()));
+        words.addAll(List.of(
+                "--key",
+                chain.ours().keyFile().toString(),
+                "--rpc",
+                chain.other().rpc()));
         words.addAll(List.of(options));
         Member asked = fault.prepare(members);
         ChildProcess command = fault.attempt(members, asked, words, SENDING_KEYS);
         if (split && fault == CommandFault.MEMBER_DOWN) {
-            assertThat(command.exitCode().orElseThrow()).as("exit code of a split without every member").isNotZero();
+            assertThat(command.exitCode().orElseThrow())
+                    .as("exit code of a split without every member")
+                    .isNotZero();
             assertThat(members.chains(asked)).doesNotContainKey(chain.id());
         } else if (fault != CommandFault.LEADER_KILLED) {
             HostedMembers.outputOf(command);
@@ -150,7 +158,8 @@ final class ChainMoves implements AutoCloseable {
         SdkNode node = chain.ours();
         long before = chain.height();
         node.restart();
-        long restart = missed(chain, before, firstSigned(chain, chain.awaitOurNode())).size();
+        long restart =
+                missed(chain, before, firstSigned(chain, chain.awaitOurNode())).size();
 
         Member asked = fault.prepare(members);
         long stopped = chain.height();
@@ -165,7 +174,9 @@ final class ChainMoves implements AutoCloseable {
         run(asked, List.of("chain", "take-over", chain.id(), "--old-signer-stopped", "--yes", "--wait", "90"), middle);
         long signed = firstSigned(chain, back.get());
         long missed = missed(chain, stopped, signed).size();
-        System.out.printf("  %s missed %d blocks in the take-over, and %d in a restart with its own key%n", chain.id(), missed, restart);
+        System.out.printf(
+                "  %s missed %d blocks in the take-over, and %d in a restart with its own key%n",
+                chain.id(), missed, restart);
         blocks.assertThat(missed - restart)
                 .as("blocks that the take-over of %s missed beyond a restart", chain.id())
                 .isLessThanOrEqualTo(COST);
@@ -204,12 +215,14 @@ final class ChainMoves implements AutoCloseable {
     private void run(Member asked, List<String> words, Middle middle) throws IOException, InterruptedException {
         ChildProcess command = fault.attempt(members, asked, words, middle);
         report(command);
-        boolean interrupted = fault == CommandFault.LEADER_KILLED && command.exitCode().orElseThrow() != 0;
+        boolean interrupted =
+                fault == CommandFault.LEADER_KILLED && command.exitCode().orElseThrow() != 0;
         HostedMembers.outputOf(interrupted ? members.startOn(asked, words) : command);
     }
 
     private void report(ChildProcess command) {
-        System.out.printf("  %s: exit code %d%n", command.name(), command.exitCode().orElseThrow());
+        System.out.printf(
+                "  %s: exit code %d%n", command.name(), command.exitCode().orElseThrow());
         System.out.print(command.logTail(20).indent(6));
     }
 
@@ -219,8 +232,11 @@ final class ChainMoves implements AutoCloseable {
             SdkChain chain = from.getKey();
             long end = chain.height() + 1;
             List<Long> missed = missed(chain, from.getValue(), end);
-            System.out.printf("  %s: %s missed %d of %d blocks%n", stage, chain.id(), missed.size(), end - from.getValue());
-            blocks.assertThat(missed).as("%s: blocks that %s missed", stage, chain.id()).isEmpty();
+            System.out.printf(
+                    "  %s: %s missed %d of %d blocks%n", stage, chain.id(), missed.size(), end - from.getValue());
+            blocks.assertThat(missed)
+                    .as("%s: blocks that %s missed", stage, chain.id())
+                    .isEmpty();
             from.setValue(end);
         }
     }

@@ -49,14 +49,17 @@ final class HostedMembers implements AutoCloseable {
         for (int i = 0; i < NAMES.size(); i++) {
             init.addAll(List.of("--member", NAMES.get(i) + "=10.0.0." + (11 + i)));
         }
-        init.addAll(List.of("--validator", validator, "--key", chain.ours().keyFile().toString()));
+        init.addAll(List.of(
+                "--validator", validator, "--key", chain.ours().keyFile().toString()));
         init.addAll(List.of("--out", cluster.homes().toString()));
         program.mustRun(Waiting.LIMIT, init.toArray(String[]::new));
         Workplace.remove(cluster.homes().resolve("ca"));
         for (String name : NAMES) {
             Member member = cluster.join(name, cluster.homes().resolve(name), HTTP_PORT);
             Signers.replace(
-                    member.configuration(), "[[chain]]\n", "[[chain]]\nrpc = \"" + chain.other().rpc() + "\"\n");
+                    member.configuration(),
+                    "[[chain]]\n",
+                    "[[chain]]\nrpc = \"" + chain.other().rpc() + "\"\n");
             // The members share the processors with six nodes.
             Signers.replace(member.configuration(), "[cluster]\n", "[cluster]\nwarm_up = false\n");
             member.under(hostOf(member));
@@ -75,7 +78,8 @@ final class HostedMembers implements AutoCloseable {
         for (Member member : all()) {
             Waiting.until(
                     "a healthy cluster, as " + member.name() + " sees it",
-                    () -> member.statusOnSocket().reachable().size() == NAMES.size() && status(member).at("/health/healthy").asBoolean());
+                    () -> member.statusOnSocket().reachable().size() == NAMES.size()
+                            && status(member).at("/health/healthy").asBoolean());
         }
     }
 

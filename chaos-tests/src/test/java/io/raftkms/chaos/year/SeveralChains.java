@@ -42,8 +42,8 @@ public final class SeveralChains {
         System.out.println(name);
         long began = System.nanoTime();
         Path directory = Workplace.create();
-        HostedMembers members =
-                new HostedMembers(program, directory, List.of(options.get("--hosts").split(",")));
+        HostedMembers members = new HostedMembers(
+                program, directory, List.of(options.get("--hosts").split(",")));
         Duration blockTime = Duration.ofMillis(Long.parseLong(options.getOrDefault("--block-ms", "1000")));
         ChainMoves moves = new ChainMoves(members, fault, Path.of(options.get("--simd")), directory, blockTime);
         Runtime.getRuntime().addShutdownHook(new Thread(moves::close, "end-processes"));
@@ -58,7 +58,8 @@ public final class SeveralChains {
             moves.close();
         }
         Workplace.remove(directory);
-        System.out.println(name + ": ok (" + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s)");
+        System.out.println(
+                name + ": ok (" + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s)");
         return true;
     }
 }
