@@ -135,9 +135,8 @@ public record ChainDefinition(
 
     /** No message repeats the text, which may contain a password. */
     private static String rpc(String text) {
-        String form =
-                "an rpc address in the cluster is http://HOST:PORT or https://HOST:PORT. One with a path can"
-                        + " contain a credential, and belongs into each member's raftkms.toml";
+        String form = "an rpc address in the cluster is http://HOST:PORT or https://HOST:PORT. One with a path can"
+                + " contain a credential, and belongs into each member's raftkms.toml";
         require(text != null && text.length() <= LONGEST_ADDRESS && text.matches("(?i)https?://[^/?#@\\s]+/?"), form);
         String plain = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
         try {

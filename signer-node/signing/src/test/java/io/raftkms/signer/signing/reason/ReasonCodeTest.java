@@ -134,6 +134,7 @@ class ReasonCodeTest {
                 holder,
                 rpc,
                 halt,
-                new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")), false);
+                new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")),
+                false);
     }
 }
