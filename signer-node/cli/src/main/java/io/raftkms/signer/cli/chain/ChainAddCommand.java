@@ -23,6 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import io.raftkms.signer.service.api.ChainDraft;
 
 /**
  * {@code raftkms chain add}. It checks the definitions, pushes the keys, and defines the chains, in this order: no key leaves
@@ -217,7 +218,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     private ChainDefinition repeated(ChainDefinition present, GivenKey given, KnownChains known) {
         ChainChanges.requireAllowed(
                 List.of(present),
-                ChainDraft.plain(present.id(), given.publicKey().hex(), given.threshold()));
+                new ChainDraft(present.id(), given.publicKey().hex(), given.threshold()).definition());
         ChainDefinition wanted = settings.applyTo(present, known.defaultPorts(present.id()));
         if (!wanted.equals(present)) {
             throw new CommandException(
@@ -241,14 +242,12 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             }
             return old;
         }
-        ChainDraft draft = new ChainDraft(old);
-        draft.validators = List.of();
-        draft.sharedKey = false;
+        ChainDraft draft = new ChainDraft(old).validators(List.of()).sharedKey(false);
         // A relay takes the place of a signer on the node's host, so the node can keep its port.
         List<ValidatorAddress.Tcp> local = onLoopback(old);
         if (local.size() == 1 && settings.firstRelay().isPresent()) {
-            draft.relays = List.of(
-                    new RelayNode(settings.firstRelay().get(), local.get(0).port()));
+            draft.relays(List.of(
+                    new RelayNode(settings.firstRelay().get(), local.get(0).port())));
         }
         return draft.definition();
     }

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import io.raftkms.signer.service.api.ChainDraft;
 
 /** {@code raftkms chain apply}. It checks the whole file before it changes the first chain. */
 @Command(
@@ -186,18 +187,15 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
     }
 
     private static ChainDefinition definition(ChainsFile.Chain chain) {
-        return new ChainDefinition(
-                chain.id(),
-                chain.publicKey(),
-                chain.threshold().orElse(null),
-                chain.validators(),
-                chain.relays().stream().map(ChainOptions::relayNode).toList(),
-                chain.rpc(),
-                chain.maxHeight().orElse(null),
-                chain.sharedKey(),
-                chain.rawBytes(),
-                chain.guessVotes(),
-                chain.stopOnForeignSignature(),
-                false);
+        return new ChainDraft(chain.id(), chain.publicKey(), chain.threshold().orElse(null))
+                .validators(chain.validators())
+                .relays(chain.relays().stream().map(ChainOptions::relayNode).toList())
+                .rpc(chain.rpc())
+                .maxHeight(chain.maxHeight().orElse(null))
+                .sharedKey(chain.sharedKey())
+                .rawBytes(chain.rawBytes())
+                .guessVotes(chain.guessVotes())
+                .stopOnForeignSignature(chain.stopOnForeignSignature())
+                .definition();
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
+import io.raftkms.signer.service.api.ChainDraft;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
 final class ChainOptions {
@@ -122,31 +123,27 @@ final class ChainOptions {
      * @throws IllegalArgumentException with a sentence for operators
      */
     ChainDefinition applyTo(ChainDefinition chain, ToIntFunction<String> defaultPort) {
-        ChainDraft draft = new ChainDraft(chain);
-        if (relays != null || noRelay) {
-            draft.relays = orEmpty(relays).stream()
-                    .map(relay -> relayNode(relay, chain, defaultPort))
-                    .toList();
-        }
-        if (validators != null || noValidator) {
-            draft.validators = orEmpty(validators);
-        }
-        if (rpc != null || noRpc) {
-            draft.rpc = orEmpty(rpc);
-        }
-        if (maxHeight != null || noMaxHeight) {
-            draft.maxHeight = maxHeight;
-        }
+        List<RelayNode> relayNodes = relays == null && !noRelay
+                ? chain.relays()
+                : orEmpty(relays).stream().map(relay -> relayNode(relay, chain, defaultPort)).toList();
+        List<String> directNodes = validators == null && !noValidator ? chain.validators() : orEmpty(validators);
         boolean namesSeveral = orEmpty(relays).size() + orEmpty(validators).size() > 1;
-        draft.sharedKey = Objects.requireNonNullElse(sharedKey, draft.sharedKey || namesSeveral);
-        draft.rawBytes = Objects.requireNonNullElse(rawBytes, draft.rawBytes);
-        draft.guessVotes = Objects.requireNonNullElse(guessVotes, draft.guessVotes);
-        draft.stopOnForeignSignature = Objects.requireNonNullElse(stopOnForeignSignature, draft.stopOnForeignSignature);
-        if (sharedKey == null && !draft.sharedKey && draft.relays.size() + draft.validators.size() > 1) {
+        boolean shared = Objects.requireNonNullElse(sharedKey, chain.sharedKey() || namesSeveral);
+        if (sharedKey == null && !shared && relayNodes.size() + directNodes.size() > 1) {
             throw new IllegalArgumentException("the chain would have a second node. To replace its node, add "
                     + (relays == null ? "--no-relay" : "--no-validator") + "; to use both, add --shared-key");
         }
-        return draft.definition();
+        return new ChainDraft(chain)
+                .relays(relayNodes)
+                .validators(directNodes)
+                .rpc(rpc == null && !noRpc ? chain.rpc() : orEmpty(rpc))
+                .maxHeight(maxHeight == null && !noMaxHeight ? chain.maxHeight() : maxHeight)
+                .sharedKey(shared)
+                .rawBytes(Objects.requireNonNullElse(rawBytes, chain.rawBytes()))
+                .guessVotes(Objects.requireNonNullElse(guessVotes, chain.guessVotes()))
+                .stopOnForeignSignature(Objects.requireNonNullElse(stopOnForeignSignature, chain.stopOnForeignSignature()))
+                .removed(false)
+                .definition();
     }
 
     /** The options of {@code chain set} that turn one definition into the other, each with a space before it. */

@@ -20,6 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import io.raftkms.signer.service.api.ChainDraft;
 
 /**
  * {@code raftkms chain rename}. Its steps are in an order that lets a repeated command recognize its own work:
@@ -192,19 +193,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     }
 
     private static ChainDefinition withoutNodes(ChainDefinition chain) {
-        return new ChainDefinition(
-                chain.id(),
-                chain.publicKey(),
-                chain.threshold(),
-                List.of(),
-                List.of(),
-                chain.rpc(),
-                chain.maxHeight(),
-                chain.sharedKey(),
-                chain.rawBytes(),
-                chain.guessVotes(),
-                chain.stopOnForeignSignature(),
-                false);
+        return new ChainDraft(chain).validators(List.of()).relays(List.of()).removed(false).definition();
     }
 
     private String line(String configuration) {

@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import io.raftkms.signer.service.api.ChainDraft;
 
 /** The homes of the new cluster that replaces a cluster of one. */
 final class GrowthHomes {
@@ -149,21 +150,11 @@ final class GrowthHomes {
     /** The chains that the old cluster defines, with the addresses at which the new members reach their nodes. */
     List<ChainDefinition> definitions() {
         return defined.stream()
-                .map(chain -> LedgerCommands.usage(() -> new ChainDefinition(
-                        chain.id(),
-                        chain.publicKey(),
-                        chain.threshold(),
-                        chain.validators().stream()
+                .map(chain -> LedgerCommands.usage(() -> new ChainDraft(chain)
+                        .validators(chain.validators().stream()
                                 .map(node -> validators.getOrDefault(node, node))
-                                .toList(),
-                        chain.relays(),
-                        chain.rpc(),
-                        chain.maxHeight(),
-                        chain.sharedKey(),
-                        chain.rawBytes(),
-                        chain.guessVotes(),
-                        chain.stopOnForeignSignature(),
-                        chain.removed())))
+                                .toList())
+                        .definition()))
                 .toList();
     }
 

@@ -36,7 +36,7 @@ class DefinitionTrustTest {
             false,
             false,
             false,
-            false);
+            false, null);
     private static final ChainDefinition GONE = IN_USE.withRemoved(true);
 
     private final SecureRandom random = new SecureRandom();

@@ -35,7 +35,7 @@ class SalvagedDefinitionsTest {
             false,
             false,
             false,
-            false);
+            false, null);
     private static final ChainDefinition GONE = IN_USE.withRemoved(true);
 
     private final SecureRandom random = new SecureRandom();

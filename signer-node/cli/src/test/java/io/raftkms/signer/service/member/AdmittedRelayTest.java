@@ -241,7 +241,7 @@ class AdmittedRelayTest {
                 false,
                 false,
                 false,
-                false);
+                false, null);
     }
 
     private void enrol(String chainId) {

@@ -144,7 +144,7 @@ class ChainLoaderTest {
 
     private KeyId define(String id, ConsensusPublicKey key, List<String> nodes) {
         ChainDefinition chain = new ChainDefinition(
-                id, key.hex(), null, nodes, List.of(), List.of(), null, false, false, false, false, false);
+                id, key.hex(), null, nodes, List.of(), List.of(), null, false, false, false, false, false, null);
         defined.put(id, chain);
         return chain.key();
     }

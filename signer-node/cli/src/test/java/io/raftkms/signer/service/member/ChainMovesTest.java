@@ -366,7 +366,7 @@ class ChainMovesTest {
                 false,
                 false,
                 false,
-                false);
+                false, null);
     }
 
     /** Returns when every member has the definition. */

@@ -129,7 +129,7 @@ class ChainStatesTest {
         String key = scene.key().key().publicKey().hex();
 
         scene.define(new ChainDefinition(
-                "chain-2", key, null, List.of(), List.of(), List.of(), null, false, false, false, false, false));
+                "chain-2", key, null, List.of(), List.of(), List.of(), null, false, false, false, false, false, null));
 
         assertThat(scene.line("chain-2", ChainState.PREPARED, chain -> true).next())
                 .startsWith("raftkms chain take-over chain-2 -c ");

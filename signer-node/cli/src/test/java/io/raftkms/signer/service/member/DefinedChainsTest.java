@@ -408,7 +408,7 @@ class DefinedChainsTest {
                 false,
                 false,
                 false,
-                false);
+                false, null);
     }
 
     private void define(ChainDefinition chain) {

@@ -318,7 +318,7 @@ class KeyPushTest {
                         null,
                         new ChainDefinition(
                                 id, key.hex(), threshold, List.of(), List.of(), List.of(), null, false, false, false,
-                                false, false));
+                                false, false, null));
     }
 
     private void awaitUsable(String chain, List<String> names) {

@@ -45,7 +45,7 @@ class ReplicatedDefinitionsTest {
                     false,
                     false,
                     false,
-                    false);
+                    false, null);
             ChainDefinition second = first.withRemoved(true);
 
             assertThat(asked.changeChain("c-2", none -> first)).isTrue();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.Optional;
 
 /**
  * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
@@ -24,6 +25,7 @@ import java.util.Set;
  * @param rpc scheme, host and port of RPC nodes; an address with a path can contain a token, and stays in each member's file
  * @param maxHeight the last height that is signed; null for no limit
  * @param removed whether the chain was removed; its definition stays, so that an older one cannot return
+ * @param next the key that replaces {@code publicKey} when the chain does; null unless a rotation is pending
  */
 public record ChainDefinition(
         String id,
@@ -37,7 +39,8 @@ public record ChainDefinition(
         boolean rawBytes,
         boolean guessVotes,
         boolean stopOnForeignSignature,
-        boolean removed) {
+        boolean removed,
+        NextKey next) {
     private static final int MOST_ADDRESSES = 8;
     private static final int LONGEST_ADDRESS = 330;
 
@@ -51,6 +54,18 @@ public record ChainDefinition(
         public RelayNode {
             RelayDefinition.requireName(relay);
             require(port >= 1 && port <= 65_535, "a port is between 1 and 65535");
+        }
+    }
+
+    /**
+     * The key of a pending rotation.
+     *
+     * @param threshold null for a whole key
+     */
+    public record NextKey(String publicKey, Integer threshold) {
+        public NextKey {
+            require(publicKey != null, "a rotation needs its key");
+            publicKey = ConsensusPublicKey.ofHex(publicKey).hex();
         }
     }
 
@@ -72,12 +87,11 @@ public record ChainDefinition(
                     "a chain has at most " + MOST_ADDRESSES + " addresses of each kind");
             require(Set.copyOf(addresses).size() == addresses.size(), "the same address is given twice");
         }
-        require(
-                threshold == null || (threshold >= 2 && key.type() == KeyType.ED25519),
-                "a threshold is at least 2, and needs an Ed25519 key");
-        require(
-                threshold == null || !guessVotes,
-                "guess_votes needs a whole key: no member signs with its share before the node asks");
+        requireFitting(key, threshold, guessVotes);
+        if (next != null) {
+            require(!next.publicKey().equals(publicKey), "a rotation needs another key than the present one");
+            requireFitting(ConsensusPublicKey.ofHex(next.publicKey()), next.threshold(), guessVotes);
+        }
         require(maxHeight == null || maxHeight >= 1, "max_height is at least 1");
         require(
                 sharedKey || validators.size() + relays.size() <= 1,
@@ -88,37 +102,28 @@ public record ChainDefinition(
         return new KeyId(id, ConsensusPublicKey.ofHex(publicKey));
     }
 
+    /** The chain as it is once its pending rotation is done; empty if there is none. */
+    public Optional<ChainDefinition> rotated() {
+        return Optional.ofNullable(next)
+                .map(key -> new ChainDraft(this).key(key.publicKey(), key.threshold()).next(null).definition());
+    }
+
     /** The same chain under another id. */
     public ChainDefinition withId(String other) {
-        return new ChainDefinition(
-                other,
-                publicKey,
-                threshold,
-                validators,
-                relays,
-                rpc,
-                maxHeight,
-                sharedKey,
-                rawBytes,
-                guessVotes,
-                stopOnForeignSignature,
-                removed);
+        return new ChainDraft(this).id(other).definition();
     }
 
     public ChainDefinition withRemoved(boolean isRemoved) {
-        return new ChainDefinition(
-                id,
-                publicKey,
-                threshold,
-                validators,
-                relays,
-                rpc,
-                maxHeight,
-                sharedKey,
-                rawBytes,
-                guessVotes,
-                stopOnForeignSignature,
-                isRemoved);
+        return new ChainDraft(this).removed(isRemoved).definition();
+    }
+
+    private static void requireFitting(ConsensusPublicKey key, Integer threshold, boolean guessVotes) {
+        require(
+                threshold == null || (threshold >= 2 && key.type() == KeyType.ED25519),
+                "a threshold is at least 2, and needs an Ed25519 key");
+        require(
+                threshold == null || !guessVotes,
+                "guess_votes needs a whole key: no member signs with its share before the node asks");
     }
 
     private static String validator(String text) {

@@ -84,18 +84,14 @@ public record FileChain(
      * @throws IllegalArgumentException if a definition does not allow these values
      */
     public ChainDefinition definition(String publicKey, Integer threshold) {
-        return new ChainDefinition(
-                id,
-                publicKey,
-                threshold,
-                validators,
-                List.of(),
-                rpc,
-                maxHeights.stream().filter(height -> height > 0).findFirst().orElse(null),
-                sharedKey,
-                rawBytes,
-                guessVotes,
-                stopOnForeignSignature,
-                false);
+        return new ChainDraft(id, publicKey, threshold)
+                .validators(validators)
+                .rpc(rpc)
+                .maxHeight(maxHeights.stream().filter(height -> height > 0).findFirst().orElse(null))
+                .sharedKey(sharedKey)
+                .rawBytes(rawBytes)
+                .guessVotes(guessVotes)
+                .stopOnForeignSignature(stopOnForeignSignature)
+                .definition();
     }
 }

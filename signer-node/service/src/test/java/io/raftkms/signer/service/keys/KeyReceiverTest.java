@@ -212,6 +212,6 @@ class KeyReceiverTest {
                 false,
                 false,
                 false,
-                false);
+                false, null);
     }
 }
