@@ -48,6 +48,17 @@ public record GroupConfiguration(long index, boolean committed, boolean changing
         return ids(false);
     }
 
+    /** The voters that are not witnesses. Only they hold keys, serve relays and sign definitions. */
+    public List<MemberSettings.Member> votersWithKeys() {
+        return members.stream()
+                .filter(member -> !member.listener() && !member.id().isWitness())
+                .toList();
+    }
+
+    public boolean isVoterWithKeys(MemberId id) {
+        return votersWithKeys().stream().anyMatch(member -> member.id().equals(id));
+    }
+
     public Set<MemberId> listeners() {
         return ids(true);
     }
