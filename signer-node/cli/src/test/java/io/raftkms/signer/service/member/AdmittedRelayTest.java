@@ -31,6 +31,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.List;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -84,14 +85,16 @@ class AdmittedRelayTest {
         assertThat(doctor.out()).contains("has not accepted this relay", admit);
 
         scene.works(admit + on("b"));
+        awaitAdmission();
         assertThat(scene.works(admit + on("c"))).contains("was already admitted");
         refused(admit.replace("admit host", "admit other") + on("b"), 22, "the key of relay host");
-        soon().until(() -> state().notReady() == null);
-        assertThat(scene.works("doctor -c " + configuration.file())).contains("ready, with 0 links");
+        soon().untilAsserted(() ->
+                assertThat(scene.works("doctor -c " + configuration.file())).contains("ready, with 0 links"));
 
         ChainDefinition chain = defineFor("host");
         soon().until(() -> savedChains().contains(DEFINED));
-        assertThat(state()).as("a prepared chain").isEqualTo(new RelayState(null, List.of(), List.of()));
+        soon().untilAsserted(() ->
+                assertThat(state()).as("a prepared chain").isEqualTo(new RelayState(null, List.of(), List.of())));
         enrol(DEFINED);
         nodes.start();
         assertSigns();
@@ -101,16 +104,16 @@ class AdmittedRelayTest {
         String stranger = "cluster relay admit host --fingerprint " + "ab".repeat(32) + on("a");
         refused(stranger, 22, "--replace");
         scene.works(stranger + " --replace");
-        soon().until(() -> String.valueOf(state().notReady()).contains("this key of relay host is not admitted"));
+        awaitRefusalByAll("this key of relay host is not admitted");
         scene.works(admit + on("a") + " --replace");
-        soon().until(() -> state().notReady() == null);
+        awaitAdmission();
         assertSigns();
 
         scene.commit(new Command.Seal(chain.key()));
         soon().until(() -> state().links().isEmpty());
 
         scene.works("cluster relay revoke host" + on("a"));
-        soon().until(() -> String.valueOf(state().notReady()).split("relay host is revoked", -1).length == 4);
+        awaitRefusalByAll("relay host is revoked");
         refused(admit + on("c"), 22, "relay host is revoked");
         DataDirectory data = new DataDirectory(scene.configuration("c").dataDirectory());
         soon().until(() ->
@@ -133,11 +136,20 @@ class AdmittedRelayTest {
         nodes.start();
         assertSigns();
         soon().until(() -> scene.status("").out().contains("relay host: a [[validator]] is not used"));
-        assertThat(state().notReady()).contains("relay.toml:");
+        soon().untilAsserted(() -> assertThat(state().notReady()).contains("relay.toml:"));
 
         Files.writeString(configuration.file(), sound);
         assertThat(scene.works("reload -c " + configuration.file())).contains("nothing has changed");
-        assertThat(state().warnings()).isEmpty();
+        soon().untilAsserted(() -> assertThat(state().warnings()).isEmpty());
+    }
+
+    /** Each member learns of an admission in its own time. One that still refuses the relay is a warning. */
+    private void awaitAdmission() {
+        soon().until(this::state, now -> now.notReady() == null && now.warnings().isEmpty());
+    }
+
+    private void awaitRefusalByAll(String why) {
+        soon().until(() -> String.valueOf(state().notReady()).split(why, -1).length == 4);
     }
 
     @Test
@@ -155,6 +167,10 @@ class AdmittedRelayTest {
                 .containsOnly(StatusScene.CHAIN);
 
         scene.works(printed(scene.works("config check " + configuration.file()), "cluster relay admit") + on("a"));
+        soon().until(() -> scene.report("a").members().stream()
+                .allMatch(member -> member.facts() != null
+                        && member.facts().relays().stream()
+                                .anyMatch(heard -> heard.chains().contains(DEFINED))));
         nodes.start();
         assertSigns();
         scene.signsAgain(4, 4);
@@ -222,6 +238,11 @@ class AdmittedRelayTest {
     private ChainDefinition defineFor(String name) {
         ChainDefinition chain = definition(name);
         scene.define(chain);
+        // A leader that lacks an enrolled key would hand over leadership.
+        soon().until(() -> scene.report("a").members().stream()
+                .allMatch(member -> member.facts() != null
+                        && member.facts().keys().stream()
+                                .anyMatch(key -> key.chainId().equals(DEFINED))));
         return chain;
     }
 
@@ -245,7 +266,7 @@ class AdmittedRelayTest {
     }
 
     private void enrol(String chainId) {
-        String leader = scene.report("a").leader();
+        String leader = soon().until(() -> scene.report("a").leader(), Objects::nonNull);
         scene.works("state init --new-chain --chain-id " + chainId + on(leader));
     }
 

@@ -41,6 +41,10 @@ public record RelayReport(
             RelayReport::address,
             one -> one.address + "/" + Objects.requireNonNullElse(one.instance, String.join(",", one.nodes())));
 
+    /** Two members can have heard different reports equally long ago. Only one of them may stay. */
+    private static final Comparator<RelayReport> NEWEST_FIRST = Comparator.comparingLong(RelayReport::heardMs)
+            .thenComparing(one -> one.nodes().toString());
+
     public RelayReport {
         if (chains == null && links != null) {
             chains = links.stream().map(LinkFacts::chainId).distinct().toList();
@@ -123,7 +127,7 @@ public record RelayReport(
 
     /** A running relay gains and loses links, and members hear of that at different times. */
     private boolean isOutdatedBy(RelayReport other) {
-        return isSameProcess(other) && other.heardMs < heardMs && !other.nodes().equals(nodes());
+        return isSameProcess(other) && !other.nodes().equals(nodes()) && NEWEST_FIRST.compare(other, this) < 0;
     }
 
     /** Whether both reports come from one run of one copy. */
@@ -146,19 +150,22 @@ public record RelayReport(
     }
 
     /**
-     * A silent relay is replaced by one that has taken its place on its host. An older member passes on the report of
-     * the same copy without its instance.
+     * A silent relay is replaced by one that has taken its place on its host. That one can have more nodes: the silent
+     * relay may have got them after its last report. An older member passes on the report of the same copy without its
+     * instance.
      */
     private boolean isReplacedBy(RelayReport other) {
         if (!other.name.equals(name) || !other.address.equals(address)) {
             return false;
         }
-        boolean sameNodes = other.nodes().equals(nodes());
         if (reachable() == other.reachable()) {
-            return instance == null && other.instance != null && sameNodes;
+            return instance == null && other.instance != null && other.nodes().equals(nodes());
         }
         return other.reachable()
-                && (sameNodes || instance == null || other.instance == null || instance.equals(other.instance));
+                && (other.nodes().containsAll(nodes())
+                        || instance == null
+                        || other.instance == null
+                        || instance.equals(other.instance));
     }
 
     private RelayReport among(List<RelayReport> all) {

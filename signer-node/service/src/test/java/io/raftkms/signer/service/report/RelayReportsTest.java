@@ -61,6 +61,27 @@ class RelayReportsTest {
     }
 
     @Test
+    void relayReplacesItselfAlsoIfItGotALinkAfterItsLastReport() {
+        RelayReport before = relay("10.0.0.5", "val-1:40001", SILENT, 7).with(List.of());
+
+        assertThat(titles(before, relay("10.0.0.5", "val-1:40002", 0, 8))).containsExactly("relay:node");
+    }
+
+    @Test
+    void silentCopyStaysWhileNoOtherCopyHasItsNode() {
+        RelayReport other = relay("10.0.0.5", "val-1:40002", 0, 8).with(List.of());
+
+        assertThat(titles(relay("10.0.0.5", "val-1:40001", SILENT, 7), other)).hasSize(2);
+    }
+
+    @Test
+    void reportsOfOneProcessThatAreEquallyOldAreOneCopy() {
+        RelayReport linked = relay("10.0.0.5", "val-1:26679", 40, 7);
+
+        assertThat(titles(linked, linked.with(List.of()))).containsExactly("relay:node");
+    }
+
+    @Test
     void reasonsOfAnOlderRelayAreReadFromItsSentences() {
         String report = """
                 {"version": "1", "warnings": [], "links": [{"chain_id": "zone-1", "validator": "unix:///n",
