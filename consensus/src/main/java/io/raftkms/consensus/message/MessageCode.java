@@ -939,6 +939,18 @@ public enum MessageCode {
             "Definition not changed",
             "The definition of a chain or a relay cannot be changed like this.",
             "Follow the message."),
+    ROTATION_REFUSED(
+            2530,
+            ExitCode.REFUSED,
+            "Rotation refused",
+            "The rotation of a chain's key cannot begin, continue or be cancelled like this, or the command cannot run while a rotation is pending.",
+            "Follow the message. Do not send a transaction that `raftkms chain rotate` has not printed."),
+    ROTATION_NOT_READY(
+            2531,
+            ExitCode.REFUSED,
+            "Rotation not ready",
+            "The rotation is pending, but a member does not answer or cannot sign with the new key, so the transaction is not printed. The chain goes on with its present key.",
+            "Start or fix that member, and repeat the command. It keeps the same key."),
     CHANGE_NOT_CONFIRMED(
             2540,
             ExitCode.REFUSED,

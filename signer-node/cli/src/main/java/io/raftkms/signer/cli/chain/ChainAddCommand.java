@@ -278,8 +278,16 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
         cluster.upgradeIfDue();
         cluster.check(steps.get(0).before(), steps.get(0).added().chain());
-        KeyPush.Result pushed = new KeyPush(cluster.connection(), err(), key.yes(), key.to(), environment.random())
-                .give(steps.stream().map(Step::key).toList(), dryRun());
+        KeyPush push = new KeyPush(cluster.connection(), err(), key.yes(), key.to(), environment.random());
+        List<String> undefined = steps.stream()
+                .filter(step -> !step.added().already())
+                .map(step -> step.added().chain().id())
+                .toList();
+        KeyPush.Result pushed = KeyPush.orElse(
+                () -> push.give(steps.stream().map(Step::key).toList(), dryRun()),
+                undefined.isEmpty()
+                        ? "No definition was changed."
+                        : "The cluster does not define " + String.join(", ", undefined) + " yet.");
         if (!dryRun()) {
             steps.forEach(step -> cluster.define(step.before(), step.added().chain()));
         }

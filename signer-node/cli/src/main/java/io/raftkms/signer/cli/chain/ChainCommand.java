@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             ChainShowCommand.class,
             ChainSetCommand.class,
             ChainRenameCommand.class,
+            ChainRotateCommand.class,
             ChainRemoveCommand.class,
             ChainPushCommand.class,
             ChainExportCommand.class,

@@ -58,6 +58,9 @@ public final class ChainExportCommand extends MemberCommand<ChainExportCommand.R
             out.println();
             out.println("[[chain]]");
             ChainText.toml(chain).forEach(out::println);
+            if (chain.next() != null) {
+                out.println("# A rotation is pending. Export again when the chain has changed its key.");
+            }
         }
     }
 }

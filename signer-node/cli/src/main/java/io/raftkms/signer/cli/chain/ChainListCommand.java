@@ -52,6 +52,10 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
         }
         table.print(out);
         result.chains().stream()
+                .filter(chain -> chain.status() != null && chain.status().nextKey() != null)
+                .forEach(chain -> out.println(
+                        "A rotation of " + chain.chainId() + " to key " + chain.status().nextKey() + " is pending."));
+        result.chains().stream()
                 .flatMap(chain -> chain.unreachable().stream())
                 .distinct()
                 .forEach(member -> out.println("Member " + member + " does not answer, so its keys are unknown."));

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.config.Configuration;
@@ -48,6 +49,7 @@ final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
     @Override
     protected ChainRemoval.Removed run(ChainClient cluster) {
         ChainDefinition chain = cluster.defined(id);
+        ChainChanges.requireNoRotation(chain);
         cluster.check(chain, chain.withRemoved(true));
         Optional<KeyReport> key = KeyHolders.find(cluster.connection().ledger().keys(), chain.key());
         removal.confirm(environment, chain, key, dryRun());

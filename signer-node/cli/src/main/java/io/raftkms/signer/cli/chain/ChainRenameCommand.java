@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -89,6 +90,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     protected Result run(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
         ChainDefinition old = cluster.defined(oldId);
+        ChainChanges.requireNoRotation(old);
         ChainDefinition wanted = LedgerCommands.usage(() -> old.withId(newId).withRemoved(false));
         ChainDefinition present = cluster.definitions().chain(newId).orElse(null);
         List<KeyReport> ledger = connection.ledger().keys();

@@ -63,6 +63,7 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
             addRow(table, "position", chain.status().position());
             addRow(table, "cause", chain.status().cause());
             addRow(table, "to do", chain.status().next());
+            addRow(table, "rotates to", chain.status().nextKey());
         }
         addRow(table, "key on", String.join(", ", chain.withKey()));
         addRow(table, "unusable on", String.join(", ", chain.unusable()));

@@ -44,7 +44,8 @@ final class KeyHolders {
                     "the key of " + key.chainId() + " is missing or unusable on " + String.join(", ", lacking),
                     "Run `raftkms chain push " + key.chainId()
                             + "` on a member that has the key, or repeat `raftkms chain"
-                            + " add` with --key. If the key is in a device, fix that device.");
+                            + " add` with --key. For a shard of Horcrux, run `raftkms chain add --from` on each of these members."
+                            + " If the key is in a device, fix that device.");
         }
         List<String> silent = members.stream()
                 .filter(member -> member.facts() == null)

@@ -74,17 +74,30 @@ public final class KeyOptions {
      * @throws CommandException if the file cannot be used
      */
     public GivenKey read(Environment environment) {
+        return read(environment, threshold);
+    }
+
+    /** @param form the threshold that applies, null for a whole key */
+    GivenKey read(Environment environment, Integer form) {
         require(isGiven(), "give the key with --key, or name it with --public-key");
         require(file == null || publicKey == null, "give either --key or --public-key");
+        checkThreshold();
+        if (publicKey != null) {
+            return GivenKey.typed(parsedPublicKey(), form);
+        }
+        boolean piped = file.toString().equals("-");
+        require(
+                !piped || System.console() == null,
+                "--key - reads the key from a pipe, such as `gpg -d key.gpg | raftkms chain add …`; a terminal would show it");
+        return piped
+                ? GivenKey.ofStandardInput(System.in, form)
+                : GivenKey.ofFile(environment.path(file), form);
+    }
+
+    void checkThreshold() {
         require(
                 threshold == null || (threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX),
                 "--threshold is 2 to " + KeyShare.HIGHEST_INDEX);
-        if (publicKey != null) {
-            return GivenKey.typed(parsedPublicKey(), threshold);
-        }
-        return file.toString().equals("-")
-                ? GivenKey.ofStandardInput(System.in, threshold)
-                : GivenKey.ofFile(environment.path(file), threshold);
     }
 
     /** No message repeats the text, which may be a private key by mistake. */

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import java.util.function.Supplier;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.chain.PushPlan.Item;
@@ -146,6 +147,22 @@ public final class KeyPush {
         }
     }
 
+    /** Runs a push, and adds to its failure what the command has therefore left undone. */
+    static Result orElse(Supplier<Result> push, String undone) {
+        try {
+            return push.get();
+        } catch (CommandException e) {
+            throw new CommandException(e.failures().stream()
+                    .map(one -> one.code() == MessageCode.KEY_NOT_STORED
+                            ? CommandException.Failure.of(
+                                    one.code(),
+                                    one.detail(),
+                                    undone + " " + one.toDo().orElse("Fix this, and repeat the command."))
+                            : one)
+                    .toList());
+        }
+    }
+
     private PushPlan plan(KeyHoldersRequest request) {
         return new PushPlan(connection.call(AdminRoute.KEY_HOLDERS, request), random);
     }
@@ -170,7 +187,7 @@ public final class KeyPush {
                 requireKnown(plan);
             } else {
                 err.println(
-                        "Compare each fingerprint with the one that `raftkms cluster cert show --json` prints as its own on that member.");
+                        "Compare each fingerprint with the one that `raftkms cluster cert show` prints on that member.");
                 err.flush();
                 confirm(piped);
             }
@@ -233,8 +250,8 @@ public final class KeyPush {
                 throw new CommandException(
                         QUESTION.unconfirmed(),
                         one.name() + " is a new receiver, which --yes alone does not confirm",
-                        "Run `raftkms cluster cert show --json` on " + one.name()
-                                + ", and give its own fingerprint with --to. Or run this command without --yes.");
+                        "Run `raftkms cluster cert show` on " + one.name()
+                                + ", and give its fingerprint with --to. Or run this command without --yes.");
             }
         }
     }
@@ -253,7 +270,7 @@ public final class KeyPush {
             throw new CommandException(
                     QUESTION.unconfirmed(), "there is no terminal to ask on, and --yes was not given");
         }
-        if (!"yes".equals(answer)) {
+        if (answer == null || !answer.strip().equals("yes")) {
             throw new CommandException(QUESTION.unconfirmed(), "the answer was not yes");
         }
     }
@@ -305,7 +322,7 @@ public final class KeyPush {
                         holder.id(),
                         holder.fingerprint(),
                         items.stream().map(Item::gift).filter(Objects::nonNull).toList(),
-                        items.stream().map(Item::chain).filter(Objects::nonNull).toList()));
+                        items.stream().filter(item -> item.gift() == null).map(Item::address).toList()));
             }
         }
         plan.problems()

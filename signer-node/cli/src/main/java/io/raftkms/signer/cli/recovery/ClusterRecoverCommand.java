@@ -216,7 +216,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                         .map(member -> new RecoveryRecord.Fenced(member.name(), fates.get(member), silence.get(member)))
                         .toList(),
                 floors,
-                defined.chains());
+                defined.chains().stream().map(floors::inEffect).toList());
         HomeOrigin origin = HomeOrigin.of(
                 HomeOrigin.RECOVER,
                 plan.clusterId(),
@@ -580,6 +580,11 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                             ? ""
                             : "; it was only prepared. If it was taken over after the sources were made, its old"
                                     + " state file is outdated"));
+            if (chain.next() != null) {
+                out.println("chain    " + chain.id() + ": a rotation is pending, and also needs the key "
+                        + chain.next().publicKey() + ". If the chain has changed to that key after the sources were made,"
+                        + " see \"A rotation\" in docs/disaster-recovery.md before you resume");
+            }
         }
         relays.forEach(name -> out.println("relay    " + name + ": has to be admitted again"));
     }

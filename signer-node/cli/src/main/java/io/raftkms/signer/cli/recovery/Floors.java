@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.recovery;
 
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -69,6 +70,13 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         }
         return new Floors(
                 highest.values().stream().map(one -> recovered(one, margin)).toList(), unnamed);
+    }
+
+    /** A cluster can be lost after its ledger has switched keys, and before the definition has followed. */
+    ChainDefinition inEffect(ChainDefinition chain) {
+        return chain.rotated()
+                .filter(after -> keys.stream().anyMatch(key -> key.key().equals(after.key())))
+                .orElse(chain);
     }
 
     /** The same floors, with the keys of these chains sealed. */

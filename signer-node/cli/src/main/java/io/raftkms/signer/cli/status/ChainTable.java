@@ -35,12 +35,19 @@ final class ChainTable {
         for (int i = 0; i < chains.size(); i++) {
             ChainStatus chain = chains.get(i);
             lines.add(rows.get(i + 1));
+            if (chain.nextKey() != null) {
+                lines.add("  " + rotation(chain.nextKey()));
+            }
             // Without a leader all chains have the cause that stands above the table.
             if (!chain.signs() && chain.chainState() != ChainState.NO_LEADER) {
                 lines.addAll(details.apply(chain));
             }
         }
         return lines;
+    }
+
+    private static String rotation(String nextKey) {
+        return "rotation pending: the cluster switches to key " + nextKey + " when the chain does";
     }
 
     /** In the largest unit of which there are at least two: {@code 90 s}, {@code 5 min}. */

@@ -1,5 +1,11 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -30,7 +36,8 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     wanted.id() + " is defined with " + keyOf(before.get()) + ", not with " + keyOf(wanted),
-                    "The key of a chain cannot be changed. To replace a wrong key, remove the chain and add it again.");
+                    "If the key was rotated, give the new key; export a file of chains again. To change the key of a chain that"
+                            + " signs, use `raftkms chain rotate`. To replace a wrong key, remove the chain and add it again.");
         }
         List<String> kept = before.map(ChainChanges::nodes).orElse(List.of());
         List<String> added =
@@ -42,6 +49,86 @@ public final class ChainChanges {
                 });
             }
         }
+    }
+
+    /**
+     * As the other method, with the rules of a rotation, for which the ledger is needed.
+     *
+     * <table>
+     * <caption>A change of a chain that is not removed</caption>
+     * <tr><th>change<th>allowed
+     * <tr><td>to {@link ChainDefinition#rotated}<td>once the ledger has switched to that key
+     * <tr><td>{@code next} is set<td>to a key that no other chain and no mark has; or to the key to which the ledger has
+     *     switched already
+     * <tr><td>{@code next} is dropped<td>until the ledger has switched
+     * <tr><td>{@code next} is replaced, or the chain is removed while it has one<td>never
+     * </table>
+     */
+    public static void requireAllowed(Collection<ChainDefinition> all, ChainDefinition wanted, LedgerState ledger) {
+        Optional<ChainDefinition> found = all.stream()
+                .filter(one -> one.id().equals(wanted.id()) && !one.removed())
+                .findFirst();
+        Optional<ChainDefinition> rotated = found.flatMap(ChainDefinition::rotated);
+        boolean switched = rotated.filter(after -> signs(ledger, after)).isPresent();
+        if (switched && rotated.get().equals(wanted)) {
+            return;
+        }
+        requireAllowed(all, wanted);
+        if (found.isEmpty()) {
+            return; // A recovery or a growth brings a pending rotation along.
+        }
+        ChainDefinition before = found.get();
+        if (switched && (wanted.removed() || !before.next().equals(wanted.next()))) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "the cluster has already switched " + before.id() + " to its new key",
+                    "A finished rotation cannot be cancelled. Repeat any other command in a moment.");
+        }
+        if (wanted.removed() || (wanted.next() != null && !wanted.next().equals(before.next()))) {
+            requireNoRotation(before);
+        }
+        if (before.next() == null && wanted.next() != null) {
+            requireNew(all, before, wanted.rotated().orElseThrow(), ledger);
+        }
+    }
+
+    /** @throws CommandException if a rotation of the chain is pending: its transaction may be on its way */
+    public static void requireNoRotation(ChainDefinition chain) {
+        if (chain.next() != null) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "a rotation of " + chain.id() + " is pending",
+                    "Wait until the chain has changed its key, or cancel the rotation first: raftkms chain rotate "
+                            + chain.id() + " --cancel");
+        }
+    }
+
+    private static void requireNew(
+            Collection<ChainDefinition> all, ChainDefinition before, ChainDefinition after, LedgerState ledger) {
+        if (signs(ledger, after) && !signs(ledger, before)) {
+            return;
+        }
+        ConsensusPublicKey key = after.key().publicKey();
+        Stream<KeyId> defined = all.stream()
+                .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
+                .map(ChainDefinition::key);
+        Stream.concat(ledger.keys().stream().map(KeyState::key), defined)
+                .filter(used -> used.publicKey().equals(key))
+                .findFirst()
+                .ifPresent(used -> {
+                    throw keyInUse(key, used.chainId());
+                });
+    }
+
+    private static boolean signs(LedgerState ledger, ChainDefinition chain) {
+        return DefinedChain.isTakenOver(ledger, chain.key());
+    }
+
+    public static CommandException keyInUse(ConsensusPublicKey key, String chainId) {
+        return new CommandException(
+                MessageCode.ROTATION_REFUSED,
+                "key " + ConsensusAddress.of(key) + " is or was a key of " + chainId,
+                "A rotation needs a new key.");
     }
 
     public static boolean hasSameKey(ChainDefinition one, ChainDefinition other) {

@@ -41,8 +41,9 @@ public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> ch
     /**
      * @param address of its key
      * @param threshold null for a whole key
+     * @param next whether this is the key of the chain's pending rotation, for which the chain is listed a second time
      */
-    public record Chain(String id, String address, Integer threshold) {}
+    public record Chain(String id, String address, Integer threshold, boolean next) {}
 
     public Holder asked() {
         return holders.stream().filter(one -> one.id().equals(self)).findFirst().orElseThrow();

@@ -8,12 +8,12 @@ public record KeyPushRequest(List<Delivery> deliveries) {
      * @param member its id
      * @param fingerprint the only certificate to which the keys may be sent
      * @param gifts keys and shares that the command has read
-     * @param chains defined chains: the asked member sends its own whole key, or an empty share file. Never its share
+     * @param defined addresses of keys of defined chains: the asked member sends its own whole key, or an empty share file. Never its share
      */
-    public record Delivery(String member, String fingerprint, List<KeyGift> gifts, List<String> chains) {
+    public record Delivery(String member, String fingerprint, List<KeyGift> gifts, List<String> defined) {
         public Delivery {
             gifts = gifts == null ? List.of() : List.copyOf(gifts);
-            chains = chains == null ? List.of() : List.copyOf(chains);
+            defined = defined == null ? List.of() : List.copyOf(defined);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.keys;
 
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
@@ -105,7 +106,7 @@ public final class KeyReceiver {
 
     private synchronized List<String> store(MemberId caller, List<KeyGift> gifts) {
         Map<ConsensusPublicKey, VerifiedKey> opened = opened();
-        Collection<ChainDefinition> defined = chains.get().values();
+        List<ChainDefinition> defined = withRotated(chains.get().values());
         Set<String> refusals = new LinkedHashSet<>();
         PushedKeys.Writer writer = null;
         for (KeyGift gift : gifts) {
@@ -134,16 +135,24 @@ public final class KeyReceiver {
     }
 
     private PushedKeys.Writer writer() throws KeyFaultException {
-        if (keyless || member.self().isWitness() || !member.group().voters().contains(member.self())) {
+        if (keyless || !member.group().isVoterWithKeys(member.self())) {
             throw new KeyFaultException(
                     MessageCode.KEY_NOT_STORED, "only a voter that is no witness stores keys, and this member is none");
         }
         return store.writer();
     }
 
+    /** The chains that are not removed; one with a pending rotation also as it will be afterwards. */
+    static List<ChainDefinition> withRotated(Collection<ChainDefinition> chains) {
+        return chains.stream()
+                .filter(chain -> !chain.removed())
+                .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
+                .toList();
+    }
+
     private static void requireDefinedForm(KeyGift gift, Collection<ChainDefinition> defined) throws KeyFaultException {
         List<ChainDefinition> using = defined.stream()
-                .filter(chain -> !chain.removed() && chain.publicKey().equals(gift.publicKey()))
+                .filter(chain -> chain.publicKey().equals(gift.publicKey()))
                 .toList();
         for (ChainDefinition chain : using) {
             if (!Objects.equals(chain.threshold(), gift.threshold())) {

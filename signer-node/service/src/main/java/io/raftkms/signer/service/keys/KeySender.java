@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.keys;
 
+import java.util.HashMap;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
@@ -40,6 +41,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
+import java.security.cert.CertificateException;
 
 /**
  * Sends keys to other members for a command on this member's own socket. Nothing else calls it, so no member pushes by
@@ -98,7 +101,8 @@ public final class KeySender {
                         .map(id -> inUse(defined, id))
                         .toList();
         Set<String> keys = new LinkedHashSet<>(Objects.requireNonNullElse(request.publicKeys(), List.of()));
-        wanted.forEach(chain -> keys.add(chain.publicKey()));
+        List<ChainDefinition> forms = KeyReceiver.withRotated(wanted);
+        forms.forEach(chain -> keys.add(chain.publicKey()));
         AskedKeys asked;
         try {
             asked = new AskedKeys(new ArrayList<>(keys));
@@ -109,12 +113,12 @@ public final class KeySender {
                 .thenApply(holders -> new KeyHoldersReport(
                         member.self().toString(),
                         holders,
-                        wanted.stream()
+                        forms.stream()
                                 .map(chain -> new KeyHoldersReport.Chain(
                                         chain.id(),
-                                        ConsensusAddress.of(chain.key().publicKey())
-                                                .hex(),
-                                        chain.threshold()))
+                                        address(chain),
+                                        chain.threshold(),
+                                        !chain.equals(defined.get(chain.id()))))
                                 .toList(),
                         member.ledger().keys().stream()
                                 .map(state -> ConsensusAddress.of(state.key().publicKey())
@@ -173,18 +177,24 @@ public final class KeySender {
 
     private CompletableFuture<KeyPushReport> deliverAll(KeyPushRequest request) {
         requireHolder();
-        Map<String, ChainDefinition> defined = chains.get();
-        request.deliveries().forEach(delivery -> delivery.chains().forEach(id -> inUse(defined, id)));
+        Map<String, ChainDefinition> defined = new HashMap<>();
+        KeyReceiver.withRotated(chains.get().values()).forEach(chain -> defined.put(address(chain), chain));
+        if (!request.deliveries().stream().allMatch(delivery -> defined.keySet().containsAll(delivery.defined()))) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "a key that was to be sent belongs to no defined chain",
+                    "Run this command again.");
+        }
         List<CompletableFuture<List<String>>> outcomes = new ArrayList<>();
         Set<String> problems = new LinkedHashSet<>();
         try (OwnSecrets secrets = new OwnSecrets(store, configuration.get(), files)) {
             for (Delivery delivery : request.deliveries()) {
                 List<KeyGift> gifts = new ArrayList<>(delivery.gifts());
-                for (String id : delivery.chains()) {
+                for (String address : delivery.defined()) {
                     try {
-                        gifts.add(secrets.giftFor(defined.get(id)));
+                        gifts.add(secrets.giftFor(defined.get(address)));
                     } catch (KeyFaultException e) {
-                        problems.add(member.self().name() + " cannot send the key of " + id + ": " + e.getMessage());
+                        problems.add(member.self().name() + " cannot send the key of " + defined.get(address).id() + ": " + e.getMessage());
                     }
                 }
                 outcomes.add(
@@ -216,8 +226,7 @@ public final class KeySender {
         return sent.handleAsync(
                 (done, failure) -> {
                     if (failure != null) {
-                        problems.add(name + " is unreachable, or its certificate is not the confirmed one: "
-                                + cause(failure));
+                        problems.add(undelivered(name, failure));
                     } else if (!gifts.isEmpty()) {
                         known.confirmed(
                                 delivery.member(),
@@ -228,6 +237,16 @@ public final class KeySender {
                     return problems;
                 },
                 blocking);
+    }
+
+    /** Only a connection that was opened can have failed because of the certificate. */
+    static String undelivered(String name, Throwable failure) {
+        for (Throwable inner = failure; inner != null; inner = inner.getCause()) {
+            if (inner instanceof SSLException || inner instanceof CertificateException) {
+                return name + " has shown a certificate that is not the confirmed one, or TLS has failed: " + cause(failure);
+            }
+        }
+        return name + " is unreachable: " + cause(failure);
     }
 
     private CompletableFuture<TakenKeys> give(MemberSettings.Member receiver, String fingerprint, GivenKeys part) {
@@ -252,8 +271,7 @@ public final class KeySender {
     }
 
     private List<MemberSettings.Member> holders() {
-        return member.group().members().stream()
-                .filter(one -> !one.listener() && !one.id().isWitness())
+        return member.group().votersWithKeys().stream()
                 .sorted(Comparator.comparing(one -> one.id().toString()))
                 .toList();
     }
@@ -277,6 +295,10 @@ public final class KeySender {
                     "`raftkms chain list` shows the chains.");
         }
         return chain;
+    }
+
+    private static String address(ChainDefinition chain) {
+        return ConsensusAddress.of(chain.key().publicKey()).hex();
     }
 
     private static String cause(Throwable failure) {

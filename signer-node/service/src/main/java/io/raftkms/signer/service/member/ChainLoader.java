@@ -191,7 +191,7 @@ final class ChainLoader {
                         definedKeys.containsKey(chain.id())
                                 ? addLinks(
                                         chain, nodes.getOrDefault(chain.id(), List.of()), dialled.contains(chain.id()))
-                                : new DefinedChain(chain.id(), chain.removed(), null, null));
+                                : DefinedChain.of(chain, null, null));
             }
             return new LoadedChains(
                     file,
@@ -295,8 +295,7 @@ final class ChainLoader {
                     faults.add(node.address() + " is not dialled: " + sentence(e));
                 }
             }
-            return new DefinedChain(
-                    chain.id(), false, faults.isEmpty() ? null : String.join("; ", faults), noiseIdentity);
+            return DefinedChain.of(chain, faults.isEmpty() ? null : String.join("; ", faults), noiseIdentity);
         }
 
         /** As in a reload, a key that the file already uses for both purposes only causes a warning. */

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  *
  * @param keys the chain's keys in the ledger
  * @param held the chain's keys in the configurations of the members that answer
+ * @param heldNext the key of a pending rotation, on the members that have it; it is not among {@code held}
  * @param links the chain's links
  * @param misdirected links of other chains on which a node has asked for this chain
  * @param observed what the leader's RPC shows
@@ -29,6 +30,7 @@ record ChainEvidence(
         String id,
         List<KeyReport> keys,
         List<HeldKey> held,
+        List<HeldKey> heldNext,
         List<HeldLink> links,
         List<HeldLink> misdirected,
         Optional<ChainObservation> observed,
@@ -58,13 +60,14 @@ record ChainEvidence(
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>(),
+                        new ArrayList<>(),
                         Optional.ofNullable(observed.get(id)),
                         defined.getOrDefault(id, Map.of()),
                         Optional.ofNullable(defined.get(id)).flatMap(said -> definition(report, said))));
         defined.keySet().forEach(id -> chains.put(id, of.apply(id)));
         report.keys().forEach(key -> of.apply(key.chainId()).keys.add(key));
         for (ClusterReport.Member member : report.answering()) {
-            member.facts().keys().forEach(key -> of.apply(key.chainId()).held.add(new HeldKey(member.name(), key)));
+            member.facts().keys().forEach(key -> of.apply(key.chainId()).add(new HeldKey(member.name(), key)));
         }
         List<HeldLink> links = HeldLink.all(report);
         links.forEach(link -> of.apply(link.link().chainId()).links.add(link));
@@ -82,6 +85,20 @@ record ChainEvidence(
     private static Optional<DefinedChain> definition(ClusterReport report, Map<String, DefinedChain> said) {
         return Optional.ofNullable(said.get(report.self()))
                 .or(() -> said.values().stream().findFirst());
+    }
+
+    private void add(HeldKey own) {
+        String publicKey = own.key().publicKey();
+        boolean next = definedOn.values().stream().anyMatch(said -> said.rotatesTo(publicKey))
+                && keys.stream().noneMatch(key -> key.publicKey().equals(publicKey));
+        (next ? heldNext : held).add(own);
+    }
+
+    /** The address of the key of a pending rotation; empty once the ledger has switched to it. */
+    Optional<String> nextKey() {
+        return definition
+                .map(DefinedChain::nextAddress)
+                .filter(address -> keys.stream().noneMatch(key -> key.address().equals(address)));
     }
 
     boolean isDefined() {

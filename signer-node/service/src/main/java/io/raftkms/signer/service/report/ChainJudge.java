@@ -86,7 +86,8 @@ final class ChainJudge {
                 chain.links().stream()
                         .filter(HeldLink::current)
                         .map(HeldLink::row)
-                        .toList());
+                        .toList(),
+                chain.nextKey().orElse(null));
     }
 
     private Optional<ChainTrouble> trouble() {

@@ -2,6 +2,7 @@ package io.raftkms.signer.service.report;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * A chain's line in the status. The JSON form is final: fields may be added, but never changed or removed.
@@ -18,6 +19,7 @@ import java.util.List;
  * @param cause why the chain does not sign; null while it signs
  * @param next what to do, with the command last; null while the chain signs
  * @param links those of the members and relays that answer
+ * @param nextKey the address of the key of a pending rotation; else null, and absent from the JSON
  */
 public record ChainStatus(
         String chainId,
@@ -32,7 +34,8 @@ public record ChainStatus(
         String headline,
         String cause,
         String next,
-        List<Link> links) {
+        List<Link> links,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey) {
     /**
      * A row of the table of links; {@link LinkFacts} describes the other fields.
      *

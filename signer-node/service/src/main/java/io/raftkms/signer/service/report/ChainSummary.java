@@ -56,10 +56,10 @@ public record ChainSummary(long signing, long total, String headline, String cau
                 .or(() -> first)
                 .or(() -> report.hasDefinedChains()
                         ? Optional.of(new NotReady(
-                                "all chains were removed", "to add a chain, see: raftkms chain add --help"))
+                                "all chains were removed", NotReady.ADD_A_CHAIN))
                         : Optional.empty())
                 .orElseGet(() -> new NotReady(
-                        "no key is configured", "raftkms config check " + ConfigurationPaths.ofSelf(report)));
+"no key is configured", NotReady.ADD_A_CHAIN));
     }
 
     /** The headline, or {@code NOT SIGNING: CAUSE: COMMAND} if there is one cause. */

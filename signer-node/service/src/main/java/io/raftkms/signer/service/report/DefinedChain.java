@@ -1,5 +1,14 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.KeyReport;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.StartLine;
@@ -10,8 +19,51 @@ import io.raftkms.signer.service.StartLine;
  *
  * @param fault why the member cannot open its key or its links; null if it can, or if it was never given the key
  * @param noiseIdentity the peer id with which the member dials the chain's {@code noise://} nodes; null if it dials none
+ * @param address of the chain's key, upper-case hex
+ * @param nextAddress of the key of a pending rotation; null if there is none
  */
-public record DefinedChain(String chainId, boolean removed, String fault, String noiseIdentity) {
+public record DefinedChain(
+        String chainId, boolean removed, String fault, String noiseIdentity, String address, String nextAddress) {
+    public static DefinedChain of(ChainDefinition chain, String fault, String noiseIdentity) {
+        return new DefinedChain(
+                chain.id(),
+                chain.removed(),
+                fault,
+                noiseIdentity,
+                address(chain.publicKey()),
+                chain.next() == null ? null : address(chain.next().publicKey()));
+    }
+
+    /** Whether a rotation to this key, in hex, is pending. */
+    boolean rotatesTo(String publicKey) {
+        return nextAddress != null && nextAddress.equals(address(publicKey));
+    }
+
+    /**
+     * The keys that the status lists. The ledger keeps the sealed keys of removed chains and of rotations for ever, and
+     * {@code state show} lists them.
+     */
+    public static List<KeyReport> withoutFormer(List<KeyReport> keys, List<DefinedChain> defined) {
+        Map<String, DefinedChain> chains = new HashMap<>();
+        defined.forEach(chain -> chains.put(chain.chainId(), chain));
+        Set<String> signing = keys.stream()
+                .filter(key -> !key.state().equals(KeyReport.SEALED))
+                .map(KeyReport::chainId)
+                .collect(Collectors.toSet());
+        return keys.stream()
+                .filter(key -> {
+                    DefinedChain chain = chains.get(key.chainId());
+                    return chain == null
+                            || !key.state().equals(KeyReport.SEALED)
+                            || (!chain.removed() && key.address().equals(chain.address()) && !signing.contains(key.chainId()));
+                })
+                .toList();
+    }
+
+    private static String address(String publicKey) {
+        return ConsensusAddress.of(ConsensusPublicKey.ofHex(publicKey)).hex();
+    }
+
     /** Whether the ledger has a definition of the chain. Only for reports: this does not verify its signature. */
     static boolean isIn(LedgerState ledger, String chainId) {
         return ledger.definitions().containsKey("chain." + chainId);

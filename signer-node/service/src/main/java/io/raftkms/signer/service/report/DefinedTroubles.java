@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.signer.service.api.KeyReport;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -10,19 +11,57 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     ChainTrouble prepared() {
         String headline = "chain " + chain.id() + " is prepared";
         String cause = headline + (chain.keys().isEmpty() ? "" : ", and its key is sealed");
-        List<String> lacking = report.answering().stream()
-                .filter(member -> !member.witness() && !member.role().equals("listener"))
-                .map(ClusterReport.Member::name)
-                .filter(name ->
-                        chain.held().stream().noneMatch(own -> own.member().equals(name)))
-                .sorted()
-                .toList();
+        List<String> lacking = without(chain.held());
         // Only the leader's own socket unseals.
         String member = chain.keys().isEmpty() ? report.self() : report.leader();
         NotReady why = lacking.isEmpty()
                 ? new NotReady(headline, cause, on(member, "take-over"))
-                : new NotReady(headline, cause + "; its key is missing on " + String.join(", ", lacking), push());
+                : new NotReady(headline, cause + "; its key is missing on " + String.join(", ", lacking), missingShares(lacking).orElseGet(this::push));
         return ChainTrouble.blocking(ChainState.PREPARED, why);
+    }
+
+    /** A share is never pushed. Before the first enrolment, the others are usually still with the old cosigners. */
+    private Optional<String> missingShares(List<String> lacking) {
+        boolean shared = report.answering().stream()
+                .flatMap(member -> member.facts().shares().stream())
+                .anyMatch(share ->
+                        chain.held().stream().anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
+        return shared && chain.keys().isEmpty()
+                ? Optional.of("give each of these members its own share; add --from with its Horcrux home, or --key with its"
+                        + " share file, to this command (for a lost share, see raftkms chain push --help): "
+                        + on(lacking.get(0), "add"))
+                : Optional.empty();
+    }
+
+    /** A member without the next key of a pending rotation will not sign after the switch. */
+    Optional<String> lacksNextKey() {
+        List<String> lacking =
+                without(chain.heldNext().stream().filter(own -> own.key().usable()).toList());
+        if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of("chain " + chain.id() + " rotates to key " + chain.nextKey().get()
+                + ", which is missing or unusable on " + String.join(", ", lacking) + "; "
+                + holder(chain.heldNext())
+                        .map(name -> "complete the rotation: " + on(name, "rotate"))
+                        .orElseGet(() -> "add --key with its backup to: " + on(report.self(), "rotate")));
+    }
+
+    /** The members that should hold keys and have none of these. */
+    private List<String> without(List<ChainEvidence.HeldKey> held) {
+        return report.answering().stream()
+                .filter(member -> !member.witness() && !member.role().equals("listener"))
+                .map(ClusterReport.Member::name)
+                .filter(name -> held.stream().noneMatch(own -> own.member().equals(name)))
+                .sorted()
+                .toList();
+    }
+
+    /** A member that has one of these keys; the asked member if it does. */
+    private Optional<String> holder(List<ChainEvidence.HeldKey> held) {
+        return held.stream()
+                .map(ChainEvidence.HeldKey::member)
+                .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
     }
 
     /** A removal that was interrupted, or a recovery, has left a key that is not sealed. */
@@ -35,10 +74,18 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
 
     /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */
     String push() {
-        Optional<String> holder = chain.held().stream()
-                .map(ChainEvidence.HeldKey::member)
-                .min((one, other) -> Boolean.compare(other.equals(report.self()), one.equals(report.self())));
-        return holder.map(name -> on(name, "push"))
+        // The ledger has switched keys while the rotation was being cancelled.
+        Optional<KeyReport> ahead = chain.unsealed().stream()
+                .filter(key -> chain.definition()
+                        .filter(said -> !key.address().equals(said.address()) && !key.address().equals(said.nextAddress()))
+                        .isPresent())
+                .findFirst();
+        if (ahead.isPresent()) {
+            return "the definition names another key than the enrolled one; correct it: " + on(report.self(), "rotate")
+                    + " --public-key " + ahead.get().publicKey();
+        }
+        return holder(chain.held())
+                .map(name -> on(name, "push"))
                 .orElseGet(() -> "if the key is in a device or was split offline, add its table under [providers] on"
                         + " every member and reload them; otherwise send the key again: " + on(report.self(), "add")
                         + " --key KEY-FILE");

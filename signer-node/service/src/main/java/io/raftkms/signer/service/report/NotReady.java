@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param next a command, or what to look at; a command comes last
  */
 public record NotReady(String headline, String cause, String next) {
+    static final String ADD_A_CHAIN = "to add a chain, see: raftkms chain add --help";
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
     private static final String START =
@@ -75,7 +76,7 @@ public record NotReady(String headline, String cause, String next) {
             Function<KeyId, String> enrolling) {
         // A cluster whose chains are all prepared or removed has nothing to fix.
         if (configured.isEmpty() && ledger.definitions().isEmpty()) {
-            return Optional.of(new NotReady("no key is configured", "raftkms config check"));
+            return Optional.of(new NotReady("no key is configured", ADD_A_CHAIN));
         }
         Optional<Set<MemberFacts.Key>> leaderKeys = ofLeader.map(facts -> Set.copyOf(facts.keys()));
         for (KeyId key : configured) {

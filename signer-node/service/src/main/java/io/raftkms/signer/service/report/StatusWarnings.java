@@ -122,7 +122,9 @@ final class StatusWarnings {
                 warnings.add("chain " + chain.id() + " on member " + member + ": " + said.fault());
             }
         });
-        new DefinedTroubles(report, chain).differentIdentities().ifPresent(warnings::add);
+        DefinedTroubles defined = new DefinedTroubles(report, chain);
+        defined.differentIdentities().ifPresent(warnings::add);
+        defined.lacksNextKey().ifPresent(warnings::add);
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
                         .anyMatch(own -> chain.inUse().stream()

@@ -213,7 +213,7 @@ public final class ClusterView {
                 group.commitIndex(),
                 group.appliedIndex(),
                 members,
-                withoutRemoved(LedgerReport.keys(member.ledger()), own),
+                DefinedChain.withoutFormer(LedgerReport.keys(member.ledger()), own.chains().defined()),
                 UnusedKey.find(member.ledger(), members),
                 ClusterHealth.of(faults.health().map(why -> why.on(own.configuration()))));
         boolean listens = member.group().listeners().contains(member.self());
@@ -223,17 +223,6 @@ public final class ClusterView {
                 .or(() -> listens ? Optional.empty() : SigningVerdict.lost(report))
                 .map(report::notReadyFor)
                 .orElse(report);
-    }
-
-    /** The ledger keeps the sealed key of a removed chain for ever; {@code state show} lists it. */
-    private static List<KeyReport> withoutRemoved(List<KeyReport> keys, MemberFacts own) {
-        Set<String> removed = own.chains().defined().stream()
-                .filter(DefinedChain::removed)
-                .map(DefinedChain::chainId)
-                .collect(Collectors.toSet());
-        return keys.stream()
-                .filter(key -> !removed.contains(key.chainId()) || !key.state().equals(KeyReport.SEALED))
-                .toList();
     }
 
     private ClusterReport.Member memberReport(

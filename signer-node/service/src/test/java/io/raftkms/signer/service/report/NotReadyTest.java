@@ -99,7 +99,7 @@ class NotReadyTest {
         member.lead(1);
         configured = List.of();
 
-        assertLine("NOT READY: no key is configured: raftkms config check");
+        assertLine("NOT READY: no key is configured: to add a chain, see: raftkms chain add --help");
     }
 
     /** Checked before everything else: otherwise the advice would be to enrol the wrong key. */

@@ -70,7 +70,11 @@ function row(chain, live) {
  * @param {import('./reports.js').Chain} chain
  */
 function explanation(chain) {
-  return chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
+  const rotation = chain.next_key
+    ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain does.`
+    : '';
+  const trouble = chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
+  return [rotation, trouble].filter(Boolean).join('\n');
 }
 
 /**

@@ -1,0 +1,384 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.PublicKeyText;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.TerminalQuestion;
+import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.LedgerCommands;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.api.KeyHoldersRequest;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.api.ChainDefinition.NextKey;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code raftkms chain rotate}. The cluster switches keys by itself; this command only prepares that.
+ *
+ * <table>
+ * <caption>The steps, and where a repeated command finds the key after each</caption>
+ * <tr><td>1. generate the key, and write its backup<td>in the unfinished backup
+ * <tr><td>2. push the key<td>likewise; without a backup nobody has seen the key, and a new one is generated
+ * <tr><td>3. name the key in the definition<td>in the definition
+ * <tr><td>4. wait until every holder can use it, and print the transaction<td>likewise
+ * </table>
+ */
+@Command(
+        name = "rotate",
+        description = {
+            "Prepare a new consensus key for a chain that signs, and print the transaction that makes the chain change to it.",
+            "The cluster switches keys at the height at which the chain does. It needs RPC for that. Repeat the command to"
+                    + " complete it, or to print the transaction again."
+        },
+        exitCodeList = {
+            ExitHelp.OK + "every member with keys has the new key, or the rotation is cancelled",
+            ExitHelp.WRONG_USAGE,
+            ExitHelp.BAD_CONFIGURATION,
+            ExitHelp.FILE + "the backup exists or cannot be written",
+            ExitHelp.KEY + "not confirmed, or the key could not be stored: repeat the command",
+            ExitHelp.NOT_RUNNING,
+            ExitHelp.REFUSED + "the chain cannot rotate, or a member lacks the new key; do not send a transaction",
+            ExitHelp.NO_LEADER_IN_TIME
+        })
+final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result> {
+    private static final String PLANNED = "planned";
+    private static final String PENDING = "pending";
+    private static final String SWITCHED = "switched";
+    private static final String CANCELLED = "cancelled";
+    private static final String NONE = "none";
+
+    @Parameters(paramLabel = "ID", description = "The chain id.")
+    private String id;
+
+    @Mixin
+    private KeyBackup backup;
+
+    @Mixin
+    private KeyOptions key;
+
+    @Option(
+            names = "--whole",
+            description = "Give every member the whole new key. Default: the form of the present key, whole or shares.")
+    private boolean whole;
+
+    @Option(
+            names = "--never-signed",
+            description = "With --key or --public-key: state that this key has never signed on the chain, and that no other"
+                    + " signer has it.")
+    private boolean neverSigned;
+
+    @Option(
+            names = "--cancel",
+            description = "End a pending rotation whose transaction was not sent. No key file is deleted.")
+    private boolean cancel;
+
+    /**
+     * What {@code --json} prints.
+     *
+     * @param state {@code pending}; {@code switched} if the cluster already signs with the new key; {@code cancelled};
+     *     {@code none} if there was nothing to cancel; {@code planned} for a dry run that would begin a rotation
+     * @param publicKey the new key in hex; like the next three, null for {@code planned} and {@code none}
+     * @param publicKeyJson as the Cosmos SDK's commands take it
+     * @param transaction the command that the operator has to run; null unless every holder can use the key
+     * @param backup null without {@code --backup}
+     * @param keys null if nothing was to be pushed
+     * @param undo the command that takes up a cancelled rotation again; else null
+     */
+    record Result(
+            boolean dryRun,
+            String chainId,
+            String state,
+            String publicKey,
+            String address,
+            String publicKeyJson,
+            Integer threshold,
+            String transaction,
+            String backup,
+            KeyPush.Result keys,
+            String undo) {}
+
+    ChainRotateCommand(Environment environment) {
+        super(environment);
+    }
+
+    @Override
+    protected void check(Configuration configuration) {
+        backup.check(this, !key.isGiven() && !cancel);
+        key.checkThreshold();
+        require(!whole || key.threshold() == null, "give --whole or --threshold, not both");
+        require(!neverSigned || key.isGiven(), "--never-signed needs --key or --public-key");
+        require(!cancel || !(key.isGiven() || namesForm()), "--cancel takes no key, --threshold or --whole");
+    }
+
+    @Override
+    protected Result run(ChainClient cluster) {
+        MemberConnection connection = cluster.connection();
+        connection.awaitLeader();
+        new KnownChains(cluster).requireNotInFiles(id, this::commandLine);
+        ChainDefinition chain = cluster.inUse(id);
+        if (cancel) {
+            return cancel(cluster, chain);
+        }
+        List<KeyReport> ledger = connection.ledger().keys();
+        if (chain.rotated().filter(after -> signs(ledger, after)).isPresent()) {
+            return result(SWITCHED, chain.rotated().orElseThrow(), null, null);
+        }
+        return chain.next() == null ? begin(cluster, chain, ledger) : proceed(cluster, chain, ledger);
+    }
+
+    private Result begin(ChainClient cluster, ChainDefinition chain, List<KeyReport> ledger) {
+        MemberConnection connection = cluster.connection();
+        RotationChecks checks = new RotationChecks(connection, chain);
+        if (!key.isGiven()) {
+            requireSigning(chain, ledger, checks);
+        }
+        try (GivenKey next = key.isGiven() ? key.read(environment, form(chain.threshold())) : generate(connection, chain)) {
+            if (next.publicKey().equals(chain.key().publicKey())) {
+                throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
+            }
+            ChainDefinition wanted = withNext(chain, next.publicKey(), next.threshold());
+            ChainDefinition after = wanted.rotated().orElseThrow();
+            // The switch can overtake a cancellation. The definition then only has to follow the ledger.
+            if (signs(ledger, after)) {
+                cluster.define(chain, wanted);
+                return result(SWITCHED, after, null, null);
+            }
+            if (key.isGiven()) {
+                requireSigning(chain, ledger, checks);
+            }
+            cluster.check(chain, wanted);
+            if (key.isGiven()) {
+                checks.requireOnNoOtherChain(next.publicKey());
+                checks.requireNoSigner(next.publicKey(), environment.clock(), this::say);
+                requireNeverSigned();
+            }
+            KeyPush.Result pushed = KeyPush.orElse(
+                    () -> push(connection).give(List.of(next), dryRun()),
+                    "No rotation of " + id + " is pending yet.");
+            if (dryRun()) {
+                return new Result(true, id, PLANNED, null, null, null, next.threshold(), null, backup(), pushed, null);
+            }
+            cluster.define(chain, wanted);
+            return ready(checks, after, pushed);
+        }
+    }
+
+    /** Gives the key of the pending rotation to the members that lack it. */
+    private Result proceed(ChainClient cluster, ChainDefinition chain, List<KeyReport> ledger) {
+        ChainDefinition after = chain.rotated().orElseThrow();
+        RotationChecks checks = new RotationChecks(cluster.connection(), chain);
+        requireSigning(chain, ledger, checks);
+        Integer threshold = after.threshold();
+        try (GivenKey next = key.isGiven()
+                ? key.read(environment, form(threshold))
+                : backup.pendingKey(environment, after.key())
+                        .map(seed -> GivenKey.whole(seed, threshold))
+                        .orElseGet(() -> GivenKey.named(after.key().publicKey(), threshold))) {
+            if (!next.publicKey().equals(after.key().publicKey())
+                    || !Objects.equals(next.threshold(), threshold)
+                    || !Objects.equals(form(threshold), threshold)) {
+                throw new CommandException(
+                        MessageCode.ROTATION_REFUSED,
+                        id + " already rotates to key " + ConsensusAddress.of(after.key().publicKey())
+                                + (threshold == null ? " (whole)" : " (threshold " + threshold + ")"),
+                        "To continue that rotation, give neither a key nor a form. For another one, first run: "
+                                + commandLine("chain rotate " + id + " --cancel"));
+            }
+            // All shares were dealt before the rotation became pending. A missing one is repaired, not dealt again.
+            boolean sends = key.isGiven() || (threshold == null && next.seed().isPresent());
+            KeyPush push = push(cluster.connection());
+            KeyPush.Result pushed = sends
+                    ? push.give(List.of(next), dryRun())
+                    : push.complete(List.of(id), dryRun(), partly -> partly.print(err()));
+            return dryRun() ? result(PENDING, after, pushed, null) : ready(checks, after, pushed);
+        }
+    }
+
+    private Result ready(RotationChecks checks, ChainDefinition after, KeyPush.Result pushed) {
+        backup.finish(environment, id);
+        try {
+            checks.requireUsableEverywhere(after.key(), pushed);
+        } catch (CommandException e) {
+            pushed.print(err());
+            err().flush();
+            throw e;
+        }
+        return result(PENDING, after, pushed, null);
+    }
+
+    private Result cancel(ChainClient cluster, ChainDefinition chain) {
+        if (chain.next() == null) {
+            return new Result(dryRun(), id, NONE, null, null, null, null, null, null, null, null);
+        }
+        ChainDefinition wanted = new ChainDraft(chain).next(null).definition();
+        cluster.check(chain, wanted);
+        say("warning: cancel only if the transaction was not sent and never will be. Otherwise the chain changes to a key"
+                + " that the cluster does not sign with, and the validator misses every block.");
+        if (!key.yes() && !dryRun()) {
+            new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
+                    .require("not sent", "Type \"not sent\" to cancel the rotation: ", "\"not sent\"");
+        }
+        cluster.define(chain, wanted);
+        NextKey next = chain.next();
+        String undo = commandLine("chain rotate " + id + " --public-key " + next.publicKey()
+                + (next.threshold() == null ? " --whole" : " --threshold " + next.threshold()) + " --never-signed");
+        return result(CANCELLED, chain.rotated().orElseThrow(), null, undo);
+    }
+
+    private void requireSigning(ChainDefinition chain, List<KeyReport> ledger, RotationChecks checks) {
+        if (!signs(ledger, chain)) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    id + " is only prepared: its key is sealed or not enrolled, so the cluster has no mark to pass on",
+                    "Take the chain over first: " + commandLine("chain take-over " + id));
+        }
+        checks.requireRpc(commandLine("chain set " + id));
+    }
+
+    private GivenKey generate(MemberConnection connection, ChainDefinition chain) {
+        ConsensusPublicKey present = chain.key().publicKey();
+        Integer threshold = form(chain.threshold());
+        if (threshold != null && present.type() != KeyType.ED25519) {
+            throw usage("--threshold needs an Ed25519 key, and " + id + " has a " + present.type() + " key");
+        }
+        if (threshold != null && chain.guessVotes()) {
+            throw usage("--threshold does not go with guess_votes; first run: "
+                    + commandLine("chain set " + id + " --no-guess-votes"));
+        }
+        if (!namesForm()) {
+            requireInFiles(connection, present);
+        }
+        if (dryRun()) {
+            say("note: a dry run shows the address of a key that it throws away");
+        }
+        return GivenKey.whole(backup.newKey(environment, id, present.type(), dryRun(), this::say), threshold);
+    }
+
+    /** A key in a file must not replace a key in a device unless the operator asks for that. */
+    private void requireInFiles(MemberConnection connection, ConsensusPublicKey present) {
+        connection.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(present.hex()), List.of())).holders().stream()
+                .flatMap(holder -> holder.holdings().stream())
+                .filter(held -> held.threshold() == null && held.problem() == null && !held.inFile())
+                .findFirst()
+                .ifPresent(held -> {
+                    throw new CommandException(
+                            MessageCode.ROTATION_REFUSED,
+                            "the key of " + id + " is in " + held.place() + ", and a generated key would be in files",
+                            "Create the new key in the device, add it under [providers] on every member, reload them, and"
+                                    + " give --public-key. For a key in files, give --whole or --threshold.");
+                });
+    }
+
+    private void requireNeverSigned() {
+        if (neverSigned) {
+            return;
+        }
+        if (dryRun()) {
+            say("note: without --never-signed, the command asks whether the key has ever signed on " + id);
+            return;
+        }
+        new TerminalQuestion(MessageCode.ROTATION_REFUSED, "--never-signed")
+                .require(
+                        "never",
+                        "The cluster takes no state file for the new key. Type \"never\" if the key has never signed on " + id
+                                + ", and no other signer has it: ",
+                        "\"never\"; nothing was changed");
+    }
+
+    private ChainDefinition withNext(ChainDefinition chain, ConsensusPublicKey next, Integer threshold) {
+        return LedgerCommands.usage(() ->
+                new ChainDraft(chain).next(new NextKey(next.hex(), threshold)).definition());
+    }
+
+    private boolean namesForm() {
+        return whole || key.threshold() != null;
+    }
+
+    /** The threshold that the options give, or else this one; null for a whole key. */
+    private Integer form(Integer otherwise) {
+        return namesForm() ? key.threshold() : otherwise;
+    }
+
+    private KeyPush push(MemberConnection connection) {
+        return new KeyPush(connection, err(), key.yes(), key.to(), environment.random());
+    }
+
+    private static boolean signs(List<KeyReport> ledger, ChainDefinition chain) {
+        return KeyHolders.find(ledger, chain.key())
+                .filter(enrolled -> !KeyHolders.isSealed(enrolled))
+                .isPresent();
+    }
+
+    private String backup() {
+        return backup.file(environment).map(Path::toString).orElse(null);
+    }
+
+    private Result result(String state, ChainDefinition after, KeyPush.Result pushed, String undo) {
+        ConsensusPublicKey next = after.key().publicKey();
+        String json = PublicKeyText.cosmosJson(next);
+        boolean pending = state.equals(PENDING);
+        return new Result(
+                dryRun(),
+                id,
+                state,
+                next.hex(),
+                ConsensusAddress.of(next).hex(),
+                json,
+                after.threshold(),
+                pending && !dryRun()
+                        ? "DAEMON tx staking rotate-cons-pub-key '" + json + "' --from OPERATOR --chain-id " + id
+                        : null,
+                pending ? backup() : null,
+                pushed,
+                undo);
+    }
+
+    @Override
+    protected void print(Result result, PrintWriter out) {
+        if (result.keys() != null) {
+            result.keys().print(out);
+        }
+        String form = result.threshold() == null ? "whole" : "in shares with threshold " + result.threshold();
+        switch (result.state()) {
+            case PLANNED -> out.println(id + " would rotate to a new key, " + form
+                    + (result.backup() == null ? "." : ", with a backup in " + result.backup() + "."));
+            case PENDING -> out.println(id + (dryRun() ? " has a pending rotation" : " is ready to rotate") + " to key " + result.address() + ", " + form + ".");
+            case SWITCHED -> out.println(
+                    "The cluster already signs for " + id + " with the new key " + result.address() + ". Send nothing.");
+            case CANCELLED -> {
+                out.println("The rotation of " + id + " to key " + result.address()
+                        + (dryRun() ? " would be" : " is") + " cancelled. No key file is deleted.");
+                out.println("If the transaction was sent after all, run this at once:");
+                out.println("  " + result.undo());
+            }
+            default -> out.println("No rotation of " + id + " is pending.");
+        }
+        if (result.transaction() != null) {
+            if (result.backup() != null) {
+                out.println("The backup is " + result.backup() + ". Move it off this host before you go on.");
+            }
+            out.println("Send this transaction, with the chain's program for DAEMON and the validator's account for OPERATOR:");
+            out.println("  " + result.transaction());
+            out.println("The cluster switches keys when the chain does. Leave the node running. To follow it: "
+                    + commandLine("chain show " + id));
+        }
+        if (dryRun()) {
+            out.println(ChainText.DRY_RUN);
+        }
+    }
+}

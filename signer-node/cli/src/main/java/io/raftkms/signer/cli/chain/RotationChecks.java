@@ -1,0 +1,164 @@
+package io.raftkms.signer.cli.chain;
+
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.rpc.ChainReading;
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.service.admin.ChainChanges;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.chain.ChainObservation;
+import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import io.raftkms.signer.service.rpc.Commit;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * What must hold before an operator sends the transaction of a rotation, which no chain can take back. Every method fails
+ * with {@link CommandException}.
+ */
+record RotationChecks(MemberConnection connection, ChainDefinition chain) {
+    /** A new leader needs a moment for its first RPC call, and a member for opening a key. */
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
+    void requireRpc(String setCommand) {
+        String advice = "Name the RPC address of a node of this chain, best the validator's own, with --rpc of: " + setCommand;
+        boolean configured = !chain.relays().isEmpty()
+                || DefinedChains.addTo(connection.configuration(), Map.of(chain.id(), chain))
+                        .chain(chain.id())
+                        .flatMap(ChainSettings::commits)
+                        .isPresent();
+        ClusterReport status = configured
+                ? await(report -> observed(report).filter(RotationChecks::answers).isPresent())
+                : connection.status();
+        Optional<ChainObservation> seen = observed(status);
+        if (seen.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    chain.id() + " has no RPC, so the cluster could not see when the chain changes the key",
+                    advice);
+        }
+        if (!answers(seen.get())) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "the leader cannot read " + chain.id() + " by RPC, so it could not see when the chain changes the key: "
+                            + Objects.requireNonNullElse(seen.get().trouble(), "no answer yet"),
+                    "Fix the node and repeat the command. " + advice);
+        }
+    }
+
+    /** The cluster defines the other chains' keys only in part, so this also looks at what the members have opened. */
+    void requireOnNoOtherChain(ConsensusPublicKey key) {
+        connection.status().answering().stream()
+                .flatMap(member -> member.facts().keys().stream())
+                .filter(held -> held.publicKey().equals(key.hex()) && !held.chainId().equals(chain.id()))
+                .findFirst()
+                .ifPresent(held -> {
+                    throw ChainChanges.keyInUse(key, held.chainId());
+                });
+    }
+
+    /** The chain can contradict the operator's word that a key has never signed. It cannot prove that word. */
+    void requireNoSigner(ConsensusPublicKey key, Clock clock, Consumer<String> say) {
+        String address = ConsensusAddress.of(key).hex();
+        String present = ConsensusAddress.of(chain.key().publicKey()).hex();
+        Optional<String> why;
+        try {
+            why = ChainReading.of(connection.configuration(), chain.id(), List.of(), clock, say)
+                    .require(rpc -> {
+                        Commit commit = rpc.commit(rpc.current().height());
+                        ValidatorSet validators = rpc.validators(commit);
+                        if (commit.signers().contains(address)) {
+                            return Optional.of("has signed block " + commit.height() + " of " + chain.id());
+                        }
+                        return validators.contains(address) && validators.contains(present)
+                                ? Optional.of("belongs to another validator of " + chain.id())
+                                : Optional.empty();
+                    });
+        } catch (IOException e) {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "this host cannot check the key against " + chain.id() + ": " + e.getMessage(),
+                    "Repeat the command, or run it on another member.");
+        }
+        why.ifPresent(use -> {
+            throw new CommandException(
+                    MessageCode.ROTATION_REFUSED,
+                    "key " + address + " " + use,
+                    "A rotation needs a key that has never signed. To move a key from another signer, remove the chain,"
+                            + " add it with that key, and take it over.");
+        });
+    }
+
+    /**
+     * Waits until every voter with keys can sign with the next key.
+     *
+     * @param pushed the members that the push has asked
+     * @throws CommandException {@code ROTATION_NOT_READY}, naming the members that cannot
+     */
+    void requireUsableEverywhere(KeyId next, KeyPush.Result pushed) {
+        List<String> unreachable = pushed.unreachable();
+        List<String> holders = pushed.members().stream()
+                .map(KeyPush.Receiver::name)
+                .filter(name -> !unreachable.contains(name))
+                .toList();
+        Function<ClusterReport, List<String>> lacking = report -> holders.stream()
+                .filter(name -> report.answering().stream()
+                        .noneMatch(member -> member.name().equals(name)
+                                && member.facts().keys().contains(MemberFacts.Key.of(next, true))))
+                .toList();
+        boolean hopeless = !unreachable.isEmpty() || !pushed.repairs().isEmpty();
+        List<String> unusable =
+                hopeless ? List.of() : lacking.apply(await(report -> lacking.apply(report).isEmpty()));
+        if (hopeless || !unusable.isEmpty()) {
+            String cause = !unreachable.isEmpty()
+                    ? "there is no answer from " + String.join(", ", unreachable)
+                    : hopeless
+                            ? "a member lacks its share"
+                            : "the key is missing or unusable on " + String.join(", ", unusable);
+            throw new CommandException(
+                    MessageCode.ROTATION_NOT_READY,
+                    "the rotation of " + chain.id() + " to key " + ConsensusAddress.of(next.publicKey())
+                            + " is pending, but " + cause + ". Do not send the transaction yet",
+                    "Fix this, and repeat the command: it keeps the key, and prints the transaction. `raftkms cluster"
+                            + " status` says why a member cannot use a key.");
+        }
+    }
+
+    private Optional<ChainObservation> observed(ClusterReport report) {
+        return report.answering().stream()
+                .flatMap(member -> member.facts().chains().observed().stream())
+                .filter(one -> one.chainId().equals(chain.id()))
+                .findFirst();
+    }
+
+    private static boolean answers(ChainObservation seen) {
+        return seen.trouble() == null && seen.height() != null;
+    }
+
+    /** The first status that fits, or the last one. */
+    private ClusterReport await(Predicate<ClusterReport> fits) {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        ClusterReport report = connection.awaitLeader();
+        while (!fits.test(report) && System.nanoTime() - deadline < 0) {
+            TakeOverProgress.pause();
+            report = connection.awaitLeader();
+        }
+        return report;
+    }
+}
