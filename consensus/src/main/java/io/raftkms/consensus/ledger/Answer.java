@@ -75,6 +75,14 @@ public sealed interface Answer {
      */
     record Defined(boolean taken) implements Answer {}
 
+    /**
+     * Answers {@link Command.Rotate}.
+     *
+     * @param mark the new key's mark
+     * @param already true if the keys were rotated before, so nothing changed
+     */
+    record Rotated(HeightRoundStep mark, boolean already) implements Answer {}
+
     /** Answers {@link Command.Confirm}. */
     record Confirmed(HeightRoundStep mark) implements Answer {}
 

@@ -9,6 +9,7 @@ import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
+import io.raftkms.protocol.ConsensusPublicKey;
 
 /**
  * A command to the ledger in a log entry. The number of each kind is part of the log format: never change or reuse it.
@@ -241,6 +242,29 @@ public sealed interface Command {
         @Override
         public String toString() {
             return "Define[name=" + name + ", replaces=" + replaces + "]";
+        }
+    }
+
+    /**
+     * Replaces a key by a new one, because the chain does: seals the key, and enrols its successor.
+     *
+     * @param usedElsewhere whether a commit already has a signature of the successor, so that its mark needs a confirmation
+     */
+    record Rotate(KeyId key, ConsensusPublicKey successor, boolean usedElsewhere) implements OnKey {
+        public Rotate {
+            Objects.requireNonNull(successor, "successor");
+            if (key.publicKey().equals(successor)) {
+                throw new IllegalArgumentException("a key cannot be its own successor");
+            }
+        }
+
+        public KeyId successorId() {
+            return new KeyId(key.chainId(), successor);
+        }
+
+        @Override
+        public int firstVersion() {
+            return KnownVersions.firstWithDefinitions();
         }
     }
 

@@ -18,6 +18,7 @@ import io.raftkms.consensus.ledger.wire.ReturnGuessRecord;
 import io.raftkms.consensus.ledger.wire.SealRecord;
 import io.raftkms.consensus.ledger.wire.SelectionRecord;
 import io.raftkms.consensus.ledger.wire.UnsealRecord;
+import io.raftkms.consensus.ledger.wire.RotateRecord;
 
 /** Converts commands to protobuf records and back; throws the same exceptions as {@link WireValues}. */
 final class CommandRecords {
@@ -57,6 +58,11 @@ final class CommandRecords {
                     .setName(define.name())
                     .setReplaces(define.replaces())
                     .setSigned(define.signed()));
+        } else if (command instanceof Command.Rotate rotate) {
+            wire.setRotate(RotateRecord.newBuilder()
+                    .setKey(WireValues.toRecord(rotate.key()))
+                    .setSuccessor(WireValues.toRecord(rotate.successorId()))
+                    .setUsedElsewhere(rotate.usedElsewhere()));
         } else if (command instanceof Command.Noop) {
             wire.setNoop(NoopRecord.getDefaultInstance());
         } else {
@@ -147,6 +153,12 @@ final class CommandRecords {
                         wire.getDefine().getName(),
                         wire.getDefine().getReplaces(),
                         wire.getDefine().getSigned());
+            case ROTATE ->
+                new Command.Rotate(
+                        WireValues.keyId(wire.getRotate().getKey()),
+                        // A successor on another chain is encoded differently afterwards, which CommandCodec refuses.
+                        WireValues.keyId(wire.getRotate().getSuccessor()).publicKey(),
+                        wire.getRotate().getUsedElsewhere());
             case PAUSE ->
                 new Command.Pause(
                         selection(wire.getPause().getKeys()),

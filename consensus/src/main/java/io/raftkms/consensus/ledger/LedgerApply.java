@@ -40,6 +40,7 @@ import java.util.function.UnaryOperator;
  * <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested; without a state
  *     file, {@link MarkTrust#WITHOUT_FILE}
  * <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
+ * <tr><td>rotate<td colspan=3>{@link Rotation}
  * <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
  * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
  * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
@@ -97,6 +98,9 @@ final class LedgerApply {
         }
         if (command instanceof Command.Define define) {
             return define(state, define, index);
+        }
+        if (command instanceof Command.Rotate rotate) {
+            return Rotation.apply(state, rotate, index);
         }
         if (command instanceof Command.Noop) {
             return noMove(state, new Answer.Done());

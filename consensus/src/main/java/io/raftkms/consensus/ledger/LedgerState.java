@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import io.raftkms.protocol.ConsensusPublicKey;
 
 /**
  * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a state while entries are applied. Two states
@@ -85,6 +86,12 @@ public final class LedgerState {
     public Optional<KeyState> key(KeyId key) {
         int place = place(key);
         return place < 0 ? Optional.empty() : Optional.of(ascending.get(place));
+    }
+
+    /** Whether a key is sealed, and this other key is enrolled on its chain, as after a {@link Command.Rotate}. */
+    public boolean hasRotated(KeyId key, ConsensusPublicKey successor) {
+        return key(key).filter(KeyState::sealed).isPresent()
+                && key(new KeyId(key.chainId(), successor)).isPresent();
     }
 
     /** All enrolled keys, ascending by chain id, then key. */

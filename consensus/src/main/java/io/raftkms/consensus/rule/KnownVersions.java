@@ -12,7 +12,7 @@ import io.raftkms.protocol.KeyType;
  * <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
  * <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
  * <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as version 2
- * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}<td>also confirm, distrust, define<td>as version 2
+ * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}<td>also confirm, distrust, define, rotate<td>as version 2
  * </table>
  */
 public final class KnownVersions {
@@ -46,7 +46,7 @@ public final class KnownVersions {
         return 4;
     }
 
-    /** The first version whose ledgers keep definitions of chains and relays. */
+    /** The first version whose ledgers keep definitions of chains and relays, and rotate keys. */
     public static int firstWithDefinitions() {
         return 4;
     }

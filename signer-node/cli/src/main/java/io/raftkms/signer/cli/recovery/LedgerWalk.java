@@ -93,10 +93,15 @@ final class LedgerWalk {
         }
     }
 
-    /** Also notes seals and pauses. Called after a gap, when the ledger may not know their keys. */
+    /** Also notes seals, rotations and pauses. Called after a gap, when the ledger may not know their keys. */
     private void stopped(Command command) {
         if (command instanceof Command.Seal seal) {
             see(new SeenKey(seal.key(), HeightRoundStep.ZERO, true, false));
+        }
+        if (command instanceof Command.Rotate rotate) {
+            HeightRoundStep reached = seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
+            see(new SeenKey(rotate.key(), reached, true, false));
+            see(at(rotate.successorId(), reached));
         }
         if (command instanceof Command.Pause pause) {
             List.copyOf(seen.values()).stream()

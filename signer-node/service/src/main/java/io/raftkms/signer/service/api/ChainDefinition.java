@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.Optional;
+import io.raftkms.consensus.ledger.LedgerState;
 
 /**
  * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
@@ -106,6 +107,13 @@ public record ChainDefinition(
     public Optional<ChainDefinition> rotated() {
         return Optional.ofNullable(next)
                 .map(key -> new ChainDraft(this).key(key.publicKey(), key.threshold()).next(null).definition());
+    }
+
+    /**
+     * The chain with the key that signs now. The ledger rotates first, and the definition is replaced a moment later.
+     */
+    public ChainDefinition inEffect(LedgerState ledger) {
+        return rotated().filter(after -> ledger.hasRotated(key(), after.key().publicKey())).orElse(this);
     }
 
     /** The same chain under another id. */

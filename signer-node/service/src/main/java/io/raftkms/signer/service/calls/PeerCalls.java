@@ -73,6 +73,8 @@ import java.util.concurrent.CompletableFuture;
  *     refusal<td>{@code KeyReceiver}
  * <tr><td>{@link #DEFINE}<td>{@code "define "}<td>a log entry<td>{@link DefineReply}<td>a voter with keys<td>a refusal
  *     <td>{@code Definitions}
+ * <tr><td>{@link #ROTATE}<td>{@code "rotate "}<td>a log entry<td>{@link RotateReply}<td>a voter with keys<td>a refusal
+ *     <td>{@code RotationEntries}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
  *     <td>{@code ForwardedCommands}
@@ -164,6 +166,15 @@ public final class PeerCalls {
             Right.voterWithKeys(caller -> new DefineReply(false, "only a voter with keys can change a definition")),
             new DefineReply(false, "the leader cannot read the definition"));
 
+    /** Asks the leader to append a rotation, because the caller has seen that the chain changes keys. */
+    public static final PeerCall<Command.Rotate, RotateReply> ROTATE = new PeerCall<>(
+            "rotation",
+            Marker.beforeBody("rotate "),
+            new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Rotate.class)),
+            json(RotateReply.class),
+            Right.voterWithKeys(caller -> new RotateReply(false, "only a voter with keys can rotate a key")),
+            new RotateReply(false, "the leader cannot read the rotation"));
+
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
             Marker.beforeBody("command "),
@@ -186,6 +197,7 @@ public final class PeerCalls {
             HELD_KEYS,
             GIVE_KEYS,
             DEFINE,
+            ROTATE,
             COMMAND);
 
     private PeerCalls() {}
@@ -252,6 +264,11 @@ public final class PeerCalls {
      */
     public record DefineReply(boolean taken, String refusal) {
         public static final DefineReply NOT_TAKEN = new DefineReply(false, null);
+    }
+
+    /** As {@link DefineReply}, for a rotation. */
+    public record RotateReply(boolean taken, String refusal) {
+        public static final RotateReply NOT_TAKEN = new RotateReply(false, null);
     }
 
     /**

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * A fault in a chain that the cluster defines never does: it becomes the status of that chain. Not thread-safe.
  *
  * <table>
- * <caption>The key of a defined chain: the first row that applies</caption>
+ * <caption>The key of a defined chain, and that of its pending rotation: the first row that applies</caption>
  * <tr><td>neither the definition nor a file has changed<td>as before
  * <tr><td>a provider of the file has the public key<td>that key
  * <tr><td>the pushed file is open already, and has not changed<td>the open key
@@ -156,6 +156,7 @@ final class ChainLoader {
         private final Map<KeyId, VerifiedKey> byId = new LinkedHashMap<>();
         private final Map<ByteString, VerifiedKey> byPublicKey = new HashMap<>();
         private final Map<String, DefinedKey> definedKeys = new HashMap<>();
+        private final Map<String, DefinedKey> nextKeys = new HashMap<>();
         private final List<LinkSettings> links = new ArrayList<>();
         private final Map<LinkId, ConsensusPublicKey> linkKeys = new HashMap<>();
 
@@ -173,9 +174,7 @@ final class ChainLoader {
             for (ChainSettings chain : merged.chains()) {
                 chains.put(chain.id(), chain);
                 if (definitions.containsKey(chain.id())) {
-                    DefinedKey defined = keyOf(definitions.get(chain.id()));
-                    definedKeys.put(chain.id(), defined);
-                    defined.key().ifPresent(key -> add(chain.id(), key));
+                    addKeys(definitions.get(chain.id()));
                 } else {
                     file.ring().keysOf(chain.id()).forEach(key -> add(chain.id(), key));
                 }
@@ -197,13 +196,31 @@ final class ChainLoader {
                     file,
                     Collections.unmodifiableSortedMap(definitions),
                     definedKeys,
+                    nextKeys,
                     dialled,
                     merged,
                     chains,
                     Collections.unmodifiableMap(byId),
                     byPublicKey,
-                    new ShownKeys.Offer(new LinkPlan(List.copyOf(links), Map.copyOf(linkKeys)), byId.keySet()),
+                    new ShownKeys.Offer(plan(), byId.keySet()),
                     List.copyOf(facts));
+        }
+
+        private LinkPlan plan() {
+            Map<String, ConsensusPublicKey> next = new HashMap<>();
+            nextKeys.forEach((chainId, key) -> next.put(chainId, key.id().publicKey()));
+            return new LinkPlan(List.copyOf(links), Map.copyOf(linkKeys), Map.copyOf(next));
+        }
+
+        private void addKeys(ChainDefinition chain) {
+            Optional<LoadedChains> unchanged = before.filter(old -> !filesChanged && chain.equals(old.definitions().get(chain.id())));
+            add(definedKeys, unchanged.map(old -> old.definedKeys().get(chain.id())).orElseGet(() -> keyOf(chain)));
+            chain.rotated().ifPresent(after -> add(nextKeys, unchanged.map(old -> old.nextKeys().get(chain.id())).orElseGet(() -> keyOf(after))));
+        }
+
+        private void add(Map<String, DefinedKey> byChain, DefinedKey defined) {
+            byChain.put(defined.id().chainId(), defined);
+            defined.key().ifPresent(key -> add(defined.id().chainId(), key));
         }
 
         private void add(String chainId, VerifiedKey key) {
@@ -217,12 +234,6 @@ final class ChainLoader {
         }
 
         private DefinedKey keyOf(ChainDefinition chain) {
-            Optional<DefinedKey> unchanged = before.filter(old ->
-                            !filesChanged && chain.equals(old.definitions().get(chain.id())))
-                    .map(old -> old.definedKeys().get(chain.id()));
-            if (unchanged.isPresent()) {
-                return unchanged.get();
-            }
             KeyId id = chain.key();
             ByteString publicKey = id.publicKey().bytes();
             Optional<VerifiedKey> known =

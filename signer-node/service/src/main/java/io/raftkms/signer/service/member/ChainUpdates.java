@@ -80,7 +80,7 @@ final class ChainUpdates implements AutoCloseable {
 
     private synchronized void check() {
         LoadedChains now = keys.current();
-        Stream<KeyId> defined = now.definedKeys().values().stream().map(LoadedChains.DefinedKey::id);
+        Stream<KeyId> defined = Stream.concat(now.definedKeys().values().stream(), now.nextKeys().values().stream()).map(LoadedChains.DefinedKey::id);
         if (!now.definedKeys().isEmpty() && !takenOver(defined).equals(now.dialled())) {
             update(false);
         }
@@ -103,8 +103,10 @@ final class ChainUpdates implements AutoCloseable {
         }
         LoadedChains before = keys.current();
         SortedMap<String, ChainDefinition> defined = definitions.accepted().chains();
-        Set<String> dialled = takenOver(
-                defined.values().stream().filter(chain -> !chain.removed()).map(ChainDefinition::key));
+        Set<String> dialled = takenOver(defined.values().stream()
+                .filter(chain -> !chain.removed())
+                .flatMap(chain -> Stream.concat(Stream.of(chain), chain.rotated().stream()))
+                .map(ChainDefinition::key));
         LoadedChains next = loaded.loader().changed(before, defined, dialled, pushed, loaded.withoutPrompt());
         List<VerifiedKey> opened = keys.prepare(next);
         Exchanged exchanged = exchange(next);

@@ -26,8 +26,9 @@ import java.util.stream.Collectors;
  * The links that the configuration asks for, each with the key of its validator node.
  *
  * @param keys public key of each link
+ * @param nextKeys by chain id, the key of each pending rotation
  */
-record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> keys) {
+record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> keys, Map<String, ConsensusPublicKey> nextKeys) {
 
     /**
      * @throws KeyFaultException if a connection key cannot be read, or if the consensus key of a validator node is
@@ -50,14 +51,14 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
                     : keys.only(validator.chainId());
             publicKeys.put(link.id(), key.publicKey());
         }
-        return new LinkPlan(List.copyOf(settings), Map.copyOf(publicKeys));
+        return new LinkPlan(List.copyOf(settings), Map.copyOf(publicKeys), Map.of());
     }
 
     Set<LinkId> differing(LinkPlan other) {
         Map<LinkId, List<Object>> theirs = other.described();
         Set<LinkId> differing = new LinkedHashSet<>();
         described().forEach((id, link) -> {
-            if (!link.equals(theirs.get(id))) {
+            if (!link.equals(theirs.get(id)) || !hasKeyOf(other, id)) {
                 differing.add(id);
             }
         });
@@ -68,7 +69,16 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
         return settings.stream().filter(link -> which.contains(link.id())).toList();
     }
 
-    /** Everything that distinguishes a link; for its connection key, only the public half. */
+    /** A link stays connected when its rotation is completed. */
+    private boolean hasKeyOf(LinkPlan other, LinkId link) {
+        ConsensusPublicKey ours = keys.get(link);
+        ConsensusPublicKey theirs = other.keys.get(link);
+        return ours.equals(theirs)
+                || ours.equals(other.nextKeys.get(link.chainId()))
+                || theirs.equals(nextKeys.get(link.chainId()));
+    }
+
+    /** Everything that distinguishes a link, apart from its consensus key; for its connection key, only the public half. */
     private Map<LinkId, List<Object>> described() {
         Map<LinkId, List<Object>> described = new LinkedHashMap<>();
         for (LinkSettings link : settings) {
@@ -79,8 +89,7 @@ record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> key
                             link.maxHeight(),
                             link.mode(),
                             link.rawBytes(),
-                            link.identity().map(IdentityKey::nodeId),
-                            keys.get(link.id())));
+                            link.identity().map(IdentityKey::nodeId)));
         }
         return described;
     }

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param definitions by chain id, also removed ones
  * @param definedKeys by chain id, without removed chains
+ * @param nextKeys by chain id, the keys of pending rotations
  * @param dialled the defined chains that are not prepared
  * @param configuration the file with the defined chains; without keys and links on a listener or witness
  * @param byId each key on each of its chains; one that signs on several chains is the same object on all of them
@@ -34,6 +35,7 @@ record LoadedChains(
         OfFile file,
         SortedMap<String, ChainDefinition> definitions,
         Map<String, DefinedKey> definedKeys,
+        Map<String, DefinedKey> nextKeys,
         Set<String> dialled,
         Configuration configuration,
         Map<String, ChainSettings> chainsById,

@@ -27,7 +27,9 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.ArrayList;
+import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 
 /**
  * The keys with which a member signs and the plan of its links, which are always replaced together. A caller gets
@@ -119,6 +121,12 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         return current.ids();
     }
 
+    /** By chain id, the definitions that have a pending rotation. */
+    Map<String, ChainDefinition> rotating() {
+        LoadedChains now = current;
+        return now.nextKeys().keySet().stream().collect(Collectors.toMap(id -> id, now.definitions()::get));
+    }
+
     List<ChainSettings> chains() {
         return current.chains();
     }
@@ -167,12 +175,11 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     /** One sentence for each provider that could not be opened, and for each key that does not sign now. */
     List<String> warnings() {
         LoadedChains now = current;
-        return Stream.concat(
-                        now.file().ring().unopened().stream().map(ChainLoader::sentence),
-                        now.byId().entrySet().stream()
-                                .flatMap(entry ->
-                                        KeyWatch.trouble(entry.getKey(), entry.getValue(), Duration.ZERO).stream()))
-                .toList();
+        List<String> all = new ArrayList<>();
+        now.file().ring().unopened().forEach(fault -> all.add(ChainLoader.sentence(fault)));
+        now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
+        now.nextKeys().forEach((chainId, next) -> next.fault().ifPresent(fault -> all.add("chain " + chainId + ", the key of the pending rotation: " + fault)));
+        return all;
     }
 
     /** The files in the home that undo a threshold key. Reads from the disk. */
@@ -180,14 +187,15 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         LoadedChains now = current;
         Set<ConsensusPublicKey> shared = new HashSet<>();
         Set<Path> inUse = new HashSet<>();
-        now.definedKeys().forEach((chainId, defined) -> {
+        BiConsumer<ChainDefinition, LoadedChains.DefinedKey> add = (chain, defined) -> {
             if (defined.key().flatMap(VerifiedKey::share).isPresent()) {
                 shared.add(defined.id().publicKey());
             }
-            PushedKeys.settingsOf(
-                            now.configuration(), secrets, now.definitions().get(chainId))
+            PushedKeys.settingsOf(now.configuration(), secrets, chain)
                     .ifPresent(pushed -> inUse.add(Path.of(pushed.name())));
-        });
+        };
+        now.definedKeys().forEach((id, key) -> add.accept(now.definitions().get(id), key));
+        now.nextKeys().forEach((id, key) -> add.accept(now.definitions().get(id).rotated().orElseThrow(), key));
         return StrayKeyFile.in(now.configuration(), secrets, shared, inUse);
     }
 

@@ -102,6 +102,7 @@ final class RelayCalls {
         boolean caughtUp = member.caughtUp();
         LedgerState ledger = member.ledger();
         List<RelayChain> chains = grants.definitions(relay).stream()
+                .map(chain -> chain.inEffect(ledger))
                 .map(chain -> RelayChain.of(chain, relay.name(), isActive(chain, ledger, caughtUp)))
                 .toList();
         // An older relay does not read the chains. Without a key it does not dial.

@@ -54,7 +54,16 @@ final class ShownKeys {
     /** The public key of a link, from memory; empty if it must not be shown. */
     Optional<ConsensusPublicKey> of(String chainId, String validator) {
         Offer offer = offers.get();
-        return offer.plan().publicKey(chainId, validator).filter(key -> isShown(new KeyId(chainId, key), offer.own()));
+        return offer.plan()
+                .publicKey(chainId, validator)
+                .map(key -> inEffect(new KeyId(chainId, key), offer.plan()))
+                .filter(key -> isShown(new KeyId(chainId, key), offer.own()));
+    }
+
+    /** The ledger rotates a moment before the plan does. */
+    private ConsensusPublicKey inEffect(KeyId key, LinkPlan plan) {
+        ConsensusPublicKey next = plan.nextKeys().get(key.chainId());
+        return next != null && member.ledger().hasRotated(key, next) ? next : key.publicKey();
     }
 
     /** The links whose key may be shown now. */

@@ -92,7 +92,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
     private Consumer<List<RelayChain>> chainsChanged;
-    private List<RelayChain> chains;
+    private List<RelayChain> chains = List.of();
     private List<ValidatorSettings> validators = List.of();
     private List<SocketAddressText> voters;
     private boolean closed;
@@ -332,6 +332,11 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     @Override
     public synchronized Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
         return Optional.ofNullable(keys.get(new LinkId(chainId, validator)));
+    }
+
+    @Override
+    public synchronized List<ConsensusPublicKey> definedKeys(String chainId) {
+        return chains.stream().filter(chain -> chain.id().equals(chainId)).findFirst().map(RelayChain::keys).orElse(List.of());
     }
 
     /** Asks all members now, and that member for no signature first until it has answered. */

@@ -3,6 +3,7 @@ package io.raftkms.signer.service.report;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.ChainDefinition;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A defined chain, as a relay has to know it. It names no host and no path, so the cluster can make a relay dial nothing
@@ -12,8 +13,9 @@ import java.util.List;
  * @param ports where its nodes listen on the relay's host; empty if the definition does not name the relay
  * @param maxHeight the last height that is signed; null for no limit
  * @param active false while the chain is prepared or removed: the relay then dials none of its nodes
+ * @param nextKey the key of a pending rotation in lower-case hex; null if there is none
  */
-public record RelayChain(String id, String publicKey, List<Integer> ports, Long maxHeight, boolean active) {
+public record RelayChain(String id, String publicKey, List<Integer> ports, Long maxHeight, boolean active, String nextKey) {
     private static final int MOST_CHAINS = 4096;
     private static final int MOST_PORTS = 8;
 
@@ -22,7 +24,7 @@ public record RelayChain(String id, String publicKey, List<Integer> ports, Long 
                 .filter(node -> node.relay().equals(relay))
                 .map(ChainDefinition.RelayNode::port)
                 .toList();
-        return new RelayChain(chain.id(), chain.publicKey(), ports, chain.maxHeight(), active);
+        return new RelayChain(chain.id(), chain.publicKey(), ports, chain.maxHeight(), active, chain.next() == null ? null : chain.next().publicKey());
     }
 
     /** @throws IllegalArgumentException if the list is too long, or a chain in it is not well-formed */
@@ -30,7 +32,12 @@ public record RelayChain(String id, String publicKey, List<Integer> ports, Long 
         if (chains.size() > MOST_CHAINS || !chains.stream().allMatch(chain -> chain != null && chain.wellFormed())) {
             throw new IllegalArgumentException("the list of the relay's chains is not valid");
         }
-        chains.forEach(chain -> ConsensusPublicKey.ofHex(chain.publicKey));
+        chains.forEach(RelayChain::keys);
+    }
+
+    /** The chain's key, followed by that of a pending rotation. */
+    public List<ConsensusPublicKey> keys() {
+        return Stream.concat(Stream.of(publicKey), Stream.ofNullable(nextKey)).map(ConsensusPublicKey::ofHex).toList();
     }
 
     private boolean wellFormed() {

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import io.raftkms.protocol.ConsensusPublicKey;
 
 /** Pins the bytes and the rights of the calls between members. Members of released versions depend on both. */
 class PeerCallsTest {
@@ -46,6 +47,8 @@ class PeerCallsTest {
             new Command.Return(GuessReturnsTest.KEY, GuessReturnsTest.guessOf(VOTER));
 
     private static final Command.Define DEFINE = new Command.Define("chain.c", 0, ByteString.copyFromUtf8("x"));
+
+    private static final Command.Rotate ROTATE = new Command.Rotate(GuessReturnsTest.KEY, ConsensusPublicKey.ofHex("ab".repeat(32)), false);
 
     private final FakeMember member = new FakeMember();
 
@@ -76,6 +79,7 @@ class PeerCallsTest {
         assertThat(sent(PeerCalls.COMMAND, command("/v1/pause")))
                 .isEqualTo("command {\n  \"path\" : \"/v1/pause\",\n  \"body\" : \"e30=\"\n}");
         assertThat(sent(PeerCalls.DEFINE, DEFINE)).isEqualTo("define " + text(CommandCodec.encode(DEFINE)));
+        assertThat(sent(PeerCalls.ROTATE, ROTATE)).isEqualTo("rotate " + text(CommandCodec.encode(ROTATE)));
         assertThat(member.statusCalls).hasSameSizeAs(PeerCalls.ALL);
     }
 
@@ -110,6 +114,7 @@ class PeerCallsTest {
         assertThat(admitted(PeerCalls.REVOKED_RELAYS, Set.of("x"))).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.RETURN_GUESS, RETURN)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DEFINE, DEFINE)).containsExactly(VOTER);
+        assertThat(admitted(PeerCalls.ROTATE, ROTATE)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.DRILL, STEP)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.SHARES, SHARE_CALL)).containsExactly(VOTER);
         assertThat(admitted(PeerCalls.HELD_KEYS, new PeerCalls.AskedKeys(List.of())))

@@ -92,7 +92,7 @@ class ShownKeysTest {
 
     /** Uses the first key for the link. */
     private ShownKeys keys(KeyId ofLink, KeyId... own) {
-        LinkPlan plan = new LinkPlan(List.of(), Map.of(LINK, ofLink.publicKey()));
+        LinkPlan plan = new LinkPlan(List.of(), Map.of(LINK, ofLink.publicKey()), Map.of());
         ShownKeys.Offer offer = new ShownKeys.Offer(plan, own.length == 0 ? List.of(ofLink) : List.of(own));
         return new ShownKeys(member, () -> offer);
     }

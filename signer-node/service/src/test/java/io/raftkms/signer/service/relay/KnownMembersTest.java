@@ -174,7 +174,7 @@ class KnownMembersTest {
 
     @Test
     void takesItsChainsFromTheLeaderOrElseFromAllMembersThatAnswer() throws IOException {
-        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true));
+        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null));
         start("", "a:1", "b:1", "c:1");
         answer("a", 1, withChains(true, one));
         answer("b", 1, withChains(false, List.of()));
@@ -191,8 +191,8 @@ class KnownMembersTest {
 
     @Test
     void oneFollowerCanAddAChainButOnlyAMajorityCanChangeOrRemoveIt() throws IOException {
-        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true));
-        List<RelayChain> moved = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(2), null, true));
+        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null));
+        List<RelayChain> moved = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(2), null, true, null));
         start("", "a:1", "b:1", "c:1");
         answer("b", 1, withChains(false, one));
         answer("b", 1, withChains(false, moved));
@@ -206,7 +206,7 @@ class KnownMembersTest {
     @Test
     void refusesAnAnswerWithAPortThatIsNone() throws IOException {
         start("", "a:1");
-        answer("a", 1, withChains(true, List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true))));
+        answer("a", 1, withChains(true, List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true, null))));
 
         assertThat(learnt).isEmpty();
         assertThat(members.answeringCount()).isZero();

@@ -60,7 +60,7 @@ class RelayNodesTest {
         String table = table("a", "tcp://127.0.0.1:1") + "max_height = \"50\"\n";
 
         for (long defined : List.of(40L, 60L)) {
-            RelayNodes plan = plan(table, new RelayChain("a", KEY, List.of(1), defined, true));
+            RelayNodes plan = plan(table, new RelayChain("a", KEY, List.of(1), defined, true, null));
             assertThat(plan.nodes().get(0).maxHeight()).hasValue(Math.min(defined, 50));
         }
     }
@@ -115,7 +115,7 @@ class RelayNodesTest {
     }
 
     private static RelayChain chain(String id, boolean active, Integer... ports) {
-        return new RelayChain(id, KEY, List.of(ports), null, active);
+        return new RelayChain(id, KEY, List.of(ports), null, active, null);
     }
 
     private static String table(String chain, String address) {

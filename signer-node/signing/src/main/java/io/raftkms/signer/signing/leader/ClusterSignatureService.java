@@ -25,10 +25,10 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.raftkms.consensus.rule.KeyId;
 
 /**
  * Gets the signatures for this member's links: from this member if it leads, else from the leader. An ordinary request
@@ -49,7 +49,7 @@ public final class ClusterSignatureService implements SignatureService {
 
     private final ClusterMember member;
     private final LeaderSigning leaderSigning;
-    private final BiFunction<String, String, Optional<ConsensusPublicKey>> keyOfLink;
+    private final LinkKeys keys;
     private final HoldLimits limits;
     private final ScheduledExecutorService scheduler;
     private final PhaseTimes times;
@@ -72,20 +72,19 @@ public final class ClusterSignatureService implements SignatureService {
     }
 
     /**
-     * @param keyOfLink returns the public key for a chain and validator node, from memory
      * @param scheduler checks waiting requests; not shut down here
      * @param times receives how long calls to the leader take
      */
     public ClusterSignatureService(
             ClusterMember member,
             LeaderSigning leaderSigning,
-            BiFunction<String, String, Optional<ConsensusPublicKey>> keyOfLink,
+            LinkKeys keys,
             HoldLimits limits,
             ScheduledExecutorService scheduler,
             PhaseTimes times) {
         this.member = member;
         this.leaderSigning = leaderSigning;
-        this.keyOfLink = keyOfLink;
+        this.keys = keys;
         this.limits = limits;
         this.scheduler = scheduler;
         this.times = times;
@@ -94,7 +93,17 @@ public final class ClusterSignatureService implements SignatureService {
 
     @Override
     public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return keyOfLink.apply(chainId, validator);
+        return keys.publicKey(chainId, validator);
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> nextKey(String chainId) {
+        return keys.nextKey(chainId);
+    }
+
+    @Override
+    public CompletableFuture<RotationState> followRotation(KeyId next) {
+        return keys.followRotation(next);
     }
 
     @Override

@@ -20,6 +20,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
+import io.raftkms.consensus.rule.KeyId;
 
 /**
  * The {@code Sign} call between members. A caller is known to be a member, but it may be faulty, so everything is
@@ -57,11 +58,7 @@ public final class ForwardCodec {
             if (violation.isPresent()) {
                 throw new ForwardFormatException(violation.get(), null);
             }
-            KeyType type = Arrays.stream(KeyType.values())
-                    .filter(known -> known.wireName().equals(message.getKeyType()))
-                    .findFirst()
-                    .orElseThrow(() -> new IllegalArgumentException("unknown key type"));
-            ConsensusPublicKey key = new ConsensusPublicKey(type, message.getPublicKey());
+            ConsensusPublicKey key = keyOf(message);
             if (request instanceof PrivvalRequest.RawBytes raw) {
                 request = RequestCodec.celestia(raw)
                         .orElseThrow(() -> new ForwardFormatException("raw bytes in an unknown layout", null));
@@ -69,6 +66,62 @@ public final class ForwardCodec {
             return LeaderRequest.of(key, message.getValidator(), message.getConnection(), request);
         } catch (InvalidProtocolBufferException | UndecodableMessageException | IllegalArgumentException e) {
             throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
+        }
+    }
+
+    private static ConsensusPublicKey keyOf(ForwardedRequest message) {
+        KeyType type = Arrays.stream(KeyType.values())
+                .filter(known -> known.wireName().equals(message.getKeyType()))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown key type"));
+        return new ConsensusPublicKey(type, message.getPublicKey());
+    }
+
+    static byte[] encodeRotationQuestion(KeyId next) {
+        return ForwardedRequest.newBuilder()
+                .setRotationOfChain(next.chainId())
+                .setKeyType(next.publicKey().type().wireName())
+                .setPublicKey(next.publicKey().bytes())
+                .build()
+                .toByteArray();
+    }
+
+    /** The new key, if a relay asks where a rotation is; empty for any other request. */
+    public static Optional<KeyId> decodeRotationQuestion(byte[] bytes) throws ForwardFormatException {
+        try {
+            ForwardedRequest message = ForwardedRequest.parseFrom(bytes);
+            return Optional.of(message.getRotationOfChain())
+                    .filter(chainId -> !chainId.isEmpty())
+                    .map(chainId -> new KeyId(chainId, keyOf(message)));
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
+        }
+    }
+
+    public static byte[] encode(RotationState state) {
+        return ForwardedReply.newBuilder()
+                .setRotation(switch (state) {
+                    case NOT_DUE -> ForwardedReply.Rotation.ROTATION_NOT_DUE;
+                    case DUE -> ForwardedReply.Rotation.ROTATION_DUE;
+                    case DONE -> ForwardedReply.Rotation.ROTATION_DONE;
+                })
+                .build()
+                .toByteArray();
+    }
+
+    /** Empty for a refusal, and for a reply that cannot be read. */
+    public static Optional<RotationState> decodeRotation(byte[] bytes) {
+        try {
+            ForwardedReply message = ForwardedReply.parseFrom(bytes);
+            return Optional.ofNullable(
+                    switch (message.getRotation()) {
+                        case ROTATION_NOT_DUE -> message.hasRotation() ? RotationState.NOT_DUE : null;
+                        case ROTATION_DUE -> RotationState.DUE;
+                        case ROTATION_DONE -> RotationState.DONE;
+                        case UNRECOGNIZED -> null;
+                    });
+        } catch (InvalidProtocolBufferException e) {
+            return Optional.empty();
         }
     }
 
@@ -126,7 +179,7 @@ public final class ForwardCodec {
                             reason(refused.getCode(), refused.getDescription(), refused.getMark()),
                             !refused.getByMember());
                 case NOT_NOW -> new SignatureResult.Unanswered(reason(notNow.getCode(), notNow.getReason(), ""));
-                case OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);
+                case ROTATION, OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);
             };
         } catch (InvalidProtocolBufferException | DateTimeException | ArithmeticException e) {
             throw new ForwardFormatException("undecodable reply: " + e.getMessage(), e);

@@ -25,6 +25,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import io.raftkms.consensus.rule.KeyId;
 
 /**
  * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is
@@ -52,6 +53,7 @@ public final class RelaySignatureService implements SignatureService {
     private static final Duration AGAIN = Duration.ofMillis(100);
 
     private final RelayTargets members;
+    private final LinkKeys keys;
     private final ScheduledExecutorService timer;
     private final LongSupplier nanoTime;
     private final Runnable askedAnother;
@@ -72,6 +74,7 @@ public final class RelaySignatureService implements SignatureService {
             Runnable askedAnother,
             Supplier<String> instance) {
         this.members = members;
+        this.keys = new RelayRotations(members, nanoTime);
         this.timer = timer;
         this.nanoTime = nanoTime;
         this.askedAnother = askedAnother;
@@ -80,7 +83,17 @@ public final class RelaySignatureService implements SignatureService {
 
     @Override
     public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return members.publicKey(chainId, validator);
+        return keys.publicKey(chainId, validator);
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> nextKey(String chainId) {
+        return keys.nextKey(chainId);
+    }
+
+    @Override
+    public CompletableFuture<RotationState> followRotation(KeyId next) {
+        return keys.followRotation(next);
     }
 
     @Override

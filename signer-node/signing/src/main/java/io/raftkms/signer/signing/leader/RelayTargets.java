@@ -13,8 +13,13 @@ public interface RelayTargets {
     /** The number of voters that make a majority. */
     int majority();
 
-    /** See {@link SignatureService#publicKey}. */
+    /** See {@link LinkKeys#publicKey}. */
     Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
+
+    /** The key in a chain's definition, followed by that of a pending rotation; empty if the chain is not defined. */
+    default List<ConsensusPublicKey> definedKeys(String chainId) {
+        return List.of();
+    }
 
     /** The member that was asked first did not give the answer: the leader may have changed. */
     void overtaken(RelayTarget first);

@@ -2,11 +2,10 @@ package io.raftkms.signer.signing.leader;
 
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** What links ask for: signatures of the cluster, and the public keys that go with them. */
-public interface SignatureService {
+public interface SignatureService extends LinkKeys {
     /**
      * Answers a request for a signature that the link has checked: on this member if it leads, else through the
      * leader. During elections and after unknown outcomes, the request is held until its hold time is over.
@@ -20,12 +19,4 @@ public interface SignatureService {
      */
     CompletableFuture<SignatureResult> sign(
             String validator, long connection, ConsensusPublicKey key, PrivvalRequest request, long receivedNanos);
-
-    /**
-     * The public key that a validator node gets for a chain, from memory.
-     *
-     * @param validator the link, as in {@link #sign}
-     * @return empty as long as there is no key that the node may see
-     */
-    Optional<ConsensusPublicKey> publicKey(String chainId, String validator);
 }

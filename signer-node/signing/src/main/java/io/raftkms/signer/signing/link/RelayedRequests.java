@@ -37,6 +37,7 @@ import java.util.function.Predicate;
  * the relay is revoked, or not admitted          refused by this member
  * it may not ask for the chain                   refused by this member
  * this member does not have the key on the chain refused by this member; another one may have it
+ * asks where a rotation is                       its state, after a look at the chain
  * any other                                      that of {@link ClusterSignatureService}
  * </pre>
  */
@@ -75,6 +76,10 @@ public final class RelayedRequests {
         LeaderRequest request;
         RelayCopy copy;
         try {
+            Optional<KeyId> next = ForwardCodec.decodeRotationQuestion(bytes);
+            if (next.isPresent()) {
+                return followRotation(relay, next.get());
+            }
             request = ForwardCodec.decodeRequest(bytes);
             copy = new RelayCopy(caller.address(), ForwardCodec.decodeRelayInstance(bytes), request.validator());
         } catch (ForwardFormatException e) {
@@ -105,6 +110,13 @@ public final class RelayedRequests {
                     report(link, request.request(), result, awaited, took);
                 });
         return reply;
+    }
+
+    private CompletableFuture<byte[]> followRotation(RelayIdentity relay, KeyId next) {
+        return whyBarred(relay)
+                .or(() -> whyNotFor(relay, next))
+                .map(refusal -> reply(Refused.byMember(refusal)))
+                .orElseGet(() -> signatures.followRotation(next).thenApply(ForwardCodec::encode));
     }
 
     private Optional<Reason> whyBarred(RelayIdentity relay) {

@@ -40,6 +40,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.raftkms.signer.signing.leader.RotationState;
 
 /**
  * Handles the requests of a validator node on one connection: one request, one answer, in turn. A node never sends a
@@ -57,6 +58,7 @@ import org.slf4j.LoggerFactory;
  * vote, proposal or raw bytes: another chain,
  *   malformed, above max_height                 RemoteSignerError in the matching response
  * any of these, no key to show                  RST
+ * public key, a rotation is pending             after a look at the chain; RST if it is due, but not committed
  * public key                                    from memory, with or without a leader
  * vote, proposal or raw bytes                   asked of the signature service:
  *   signed                                      signature and its timestamp
@@ -286,10 +288,34 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             }
             return;
         }
+        Optional<ConsensusPublicKey> next =
+                request instanceof PrivvalRequest.PubKey ? member.signatures().nextKey(settings.chainId()) : Optional.empty();
+        if (next.isPresent()) {
+            answerDuringRotation(asked, new KeyId(settings.chainId(), next.get()));
+        } else {
+            answerWithKey(asked);
+        }
+    }
+
+    /** A node keeps the key that it gets for a whole block, but repeats a request that has no answer. */
+    private void answerDuringRotation(Outstanding asked, KeyId next) {
+        member.signatures().followRotation(next).whenComplete((state, failure) -> context.executor().execute(() -> {
+            if (outstanding != asked) {
+                return;
+            }
+            if (state == RotationState.DUE) {
+                reset(CloseReason.SILENCE, ReasonCode.NOT_COMMITTED.because("no leader has confirmed the key rotation"));
+            } else {
+                answerWithKey(asked);
+            }
+        }));
+    }
+
+    private void answerWithKey(Outstanding asked) {
         Optional<ConsensusPublicKey> key = member.signatures().publicKey(settings.chainId(), settings.name());
         if (key.isEmpty()) {
             reset(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
-        } else if (request instanceof PrivvalRequest.PubKey) {
+        } else if (asked.request instanceof PrivvalRequest.PubKey) {
             reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
         } else {
             sign(asked, key.get());
