@@ -73,7 +73,8 @@ public final class CertificateCommand extends CommandGroup {
                 "Show the certificates of a running member: its own, the CA's, and the one that every other member presents"
                         + " now.",
                 "It makes a TLS handshake with each of them: if that fails here, a lost connection could not be restored"
-                        + " either."
+                        + " either.",
+                "The last lines are the fingerprints of this member, to compare before a key is pushed to it, and of the CA."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",
@@ -107,6 +108,10 @@ public final class CertificateCommand extends CommandGroup {
             if (!report.revoked().isEmpty()) {
                 out.println("revoked: " + String.join(", ", report.revoked()));
             }
+            // Not those of the other members: an operator must read each fingerprint on the member that it belongs to.
+            out.println("fingerprint of this member (SHA-256): " + report.own().fingerprint());
+            report.authorities()
+                    .forEach(authority -> out.println("fingerprint of the CA (SHA-256): " + authority.fingerprint()));
         }
 
         private static void add(Table table, String of, CertificateReport.Certificate certificate) {

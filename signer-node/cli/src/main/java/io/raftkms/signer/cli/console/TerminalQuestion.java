@@ -17,18 +17,31 @@ public record TerminalQuestion(MessageCode unconfirmed, String option) {
         if (console == null) {
             throw new CommandException(
                     unconfirmed,
-                    "there is no terminal to ask on" + (option == null ? "" : ", and " + option + " was not given"));
+                    "there is no terminal to ask on" + (option == null ? "" : ", and " + option + " was not given")
+                            + "; a command asks only if neither its input nor its output is redirected");
         }
         return console;
     }
 
+    /** The line that the operator types, without spaces around it; empty after Ctrl-D. */
+    public String ask(String prompt) {
+        Console console = console();
+        String typed = console.readLine("%s", prompt);
+        if (typed == null) {
+            // The cursor is still behind the prompt.
+            console.printf("%n");
+            return "";
+        }
+        return typed.strip();
+    }
+
     /**
-     * Ends the command unless the operator types exactly this answer.
+     * Ends the command unless the operator types this answer.
      *
      * @param named the answer, for the message
      */
     public void require(String answer, String prompt, String named) {
-        if (!answer.equals(console().readLine("%s", prompt))) {
+        if (!answer.equals(ask(prompt))) {
             throw new CommandException(unconfirmed, "the answer was not " + named);
         }
     }
