@@ -126,7 +126,8 @@ public interface ClusterMember extends AutoCloseable {
     default void beforeHandover(Supplier<CompletableFuture<Void>> preparation) {}
 
     /**
-     * Hands leadership over while this member continues to serve. Only on the leader.
+     * Hands leadership over while this member continues to serve. Only on the leader. If another handover is in progress,
+     * this one waits for its end.
      *
      * @param to the successor, or empty for the most up-to-date follower
      * @return the new leader; fails with a {@link TransferException} that states the reason

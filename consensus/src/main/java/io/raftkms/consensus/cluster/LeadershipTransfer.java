@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
@@ -24,9 +23,20 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
+import java.util.concurrent.atomic.AtomicReference;
+import io.raftkms.consensus.ratis.RaftConnections;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Hands leadership over to another member. The handover is complete when this member has heard from the new leader. */
+/**
+ * Hands leadership over to another member. The handover is complete when this member has heard from the new leader.
+ *
+ * <p>No command is taken during a handover, and Ratis waits for the whole timeout even if the successor has refused. So
+ * the successor is asked first whether it stands for election. Handovers run one after the other.
+ */
 final class LeadershipTransfer {
+    private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
+
     /** Delays the next attempt, because a leader that was just elected again is not ready immediately. */
     private static final Executor AGAIN = CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS);
 
@@ -34,30 +44,43 @@ final class LeadershipTransfer {
     private final RaftGroupId group;
     private final MemberId self;
     private final DivisionView view;
+    private final RaftConnections connections;
     private final Duration attempt;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
-    private final AtomicBoolean steppingDown = new AtomicBoolean();
+    /** Completes when the newest handover has ended, whatever its result. */
+    private final AtomicReference<CompletableFuture<Void>> newest =
+            new AtomicReference<>(CompletableFuture.completedFuture(null));
+
+    private volatile boolean steppingDown;
+
+    /**
+     * @param to the successor that the caller has named
+     * @param preparation see {@link ClusterMember#beforeHandover}
+     * @param until the deadline, in nanoseconds of the monotonic clock
+     */
+    private record Handover(Optional<MemberId> to, Supplier<CompletableFuture<Void>> preparation, long until) {}
 
     /**
      * @param attempt how long one member may take to take over; a member that was not heard for longer than this is not
      *     asked
      */
-    LeadershipTransfer(RaftServer server, RaftGroupId group, MemberId self, DivisionView view, Duration attempt) {
+    LeadershipTransfer(RaftServer server, RaftGroupId group, MemberId self, DivisionView view, RaftConnections connections, Duration attempt) {
         this.server = server;
         this.group = group;
         this.self = self;
         this.view = view;
+        this.connections = connections;
         this.attempt = attempt;
     }
 
     /** True while a handover is in progress; commands are refused during that time. */
     boolean steppingDown() {
-        return steppingDown.get();
+        return steppingDown;
     }
 
     /** See {@link ClusterMember#transferLeadership}. */
-    CompletableFuture<MemberId> start(Optional<MemberId> to, Duration timeout) {
+    CompletableFuture<MemberId> start(Optional<MemberId> to, Supplier<CompletableFuture<Void>> preparation, Duration timeout) {
         if (to.isPresent() && !view.voters().contains(to.get())) {
             return failed(to.get() + " is not a voter of this cluster");
         }
@@ -67,26 +90,29 @@ final class LeadershipTransfer {
         if (to.equals(Optional.of(self))) {
             return failed(self + " is this member: leadership cannot be transferred to itself");
         }
-        if (!steppingDown.compareAndSet(false, true)) {
-            return failed("another leadership transfer is in progress");
-        }
-        return attempt(to, Set.of(), System.nanoTime() + timeout.toNanos())
-                .whenComplete((leader, failure) -> steppingDown.set(false));
+        boolean led = leads();
+        return inTurn(() -> {
+            // The handover that this one has waited for may have done its work.
+            Optional<MemberId> done = led ? successor(to, view.leadership(false)) : Optional.empty();
+            return done.map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> attempt(new Handover(to, preparation, System.nanoTime() + timeout.toNanos()), Set.of()));
+        });
     }
 
     /** See {@link ClusterMember#stepDown}. */
-    CompletableFuture<Void> stepDown(Duration timeout) {
-        if (view.leadership(false).role() != RaftRole.LEADER) {
-            return CompletableFuture.failedFuture(new TransferException("this member is not the leader", null));
+    CompletableFuture<Void> stepDown(Supplier<CompletableFuture<Void>> preparation, Duration timeout) {
+        if (!leads()) {
+            return CompletableFuture.failedFuture(new TransferException("this member is not the leader", null, false));
         }
-        if (!steppingDown.compareAndSet(false, true)) {
-            return CompletableFuture.failedFuture(
-                    new TransferException("another leadership transfer is in progress", null));
-        }
-        // Without a named successor Ratis only turns the leader into a follower; the next election starts after the
-        // normal timeout.
+        return inTurn(() -> !leads()
+                ? CompletableFuture.<Void>completedFuture(null)
+                : preparation.get().thenCompose(ready -> becomeFollower(timeout)));
+    }
+
+    /** Without a named successor Ratis only turns the leader into a follower; an election starts after the normal timeout. */
+    private CompletableFuture<Void> becomeFollower(Duration timeout) {
+        steppingDown = true;
         return send(Optional.empty(), timeout.toMillis()).handle((reply, failure) -> {
-            steppingDown.set(false);
             Throwable cause = failure != null ? failure : reply.getException();
             if (cause != null) {
                 throw new CompletionException(
@@ -96,27 +122,60 @@ final class LeadershipTransfer {
         });
     }
 
+    private <T> CompletableFuture<T> inTurn(Supplier<CompletableFuture<T>> handover) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        CompletableFuture<Void> before = newest.getAndSet(ended);
+        // Ratis holds locks while it reports the end of a handover.
+        return before.thenCompose(before.isDone() ? free -> handover.get() : free -> again(handover))
+                .whenComplete((result, failure) -> {
+                    steppingDown = false;
+                    ended.complete(null);
+                });
+    }
+
+    private boolean leads() {
+        return view.leadership(false).role() == RaftRole.LEADER;
+    }
+
+    /** The leader, if it is another member and the caller has named it or nobody. */
+    private Optional<MemberId> successor(Optional<MemberId> to, Leadership now) {
+        return now.leader().filter(leader -> !leader.equals(self) && to.orElse(leader).equals(leader));
+    }
+
     /** @param silent members that were asked to take over and did not stand for election */
-    private CompletableFuture<MemberId> attempt(Optional<MemberId> to, Set<MemberId> silent, long until) {
+    private CompletableFuture<MemberId> attempt(Handover handover, Set<MemberId> silent) {
         Leadership leadership = view.leadership(false);
         if (leadership.role() != RaftRole.LEADER) {
             return failed("this member is not the leader; "
                     + leadership.leader().map(leader -> leader + " is").orElse("no leader is known"));
         }
+        Optional<MemberId> to = handover.to();
         Map<MemberId, Duration> heard = view.lastHeard();
         if (to.isPresent() && !answers(to.get(), heard)) {
             return failed(to.get() + " does not answer");
         }
-        Optional<MemberId> target = to.or(() -> mostUpToDate(heard, silent));
-        if (target.isEmpty()) {
+        Optional<MemberId> found = to.or(() -> mostUpToDate(heard, silent));
+        if (found.isEmpty()) {
             return failed("no other voter answers" + (silent.isEmpty() ? "" : " and can be elected"));
         }
-        return request(target.get(), until)
+        MemberId target = found.get();
+        // Not on gRPC's thread: a leader that steps down waits for it.
+        return connections.whyNoCandidate(target, attempt).thenComposeAsync(refusal -> {
+            if (refusal.isEmpty()) {
+                return handover.preparation().get().thenCompose(ready -> handTo(target, handover, silent, leadership.term()));
+            }
+            return to.isPresent() ? failed(target + " " + refusal.get()) : attempt(handover, with(silent, target));
+        });
+    }
+
+    private CompletableFuture<MemberId> handTo(MemberId target, Handover handover, Set<MemberId> silent, long term) {
+        steppingDown = true;
+        return request(target, handover.until())
                 .handle((reply, failure) -> {
                     Throwable cause = failure != null ? failure : reply.getException();
                     return cause == null
-                            ? CompletableFuture.completedFuture(target.get())
-                            : afterFailure(to, target.get(), leadership.term(), silent, until, cause);
+                            ? CompletableFuture.completedFuture(target)
+                            : afterFailure(handover, target, term, silent, cause);
                 })
                 .thenCompose(next -> next);
     }
@@ -130,33 +189,54 @@ final class LeadershipTransfer {
      * @param term the term in which the target was asked; if the target stands, the term rises
      */
     private CompletableFuture<MemberId> afterFailure(
-            Optional<MemberId> to, MemberId target, long term, Set<MemberId> silent, long until, Throwable cause) {
+            Handover handover, MemberId target, long term, Set<MemberId> silent, Throwable cause) {
         Leadership now = view.leadership(false);
-        Optional<MemberId> other = now.leader().filter(leader -> !leader.equals(self));
-        if (other.isPresent() && (to.isEmpty() || to.equals(other))) {
+        Optional<MemberId> other = successor(handover.to(), now);
+        if (other.isPresent()) {
             return CompletableFuture.completedFuture(other.get());
         }
-        boolean timeLeft = System.nanoTime() - until < 0;
+        boolean timeLeft = System.nanoTime() - handover.until() < 0;
         if (now.leader().isEmpty() && timeLeft) {
-            return again(() -> afterFailure(to, target, term, silent, until, cause));
+            return again(() -> afterFailure(handover, target, term, silent, cause));
         }
         // Any other exception means that Ratis did not ask the target, for example because this leader is not ready.
         boolean ignored = now.term() == term && cause instanceof TransferLeadershipException;
-        if (now.role() == RaftRole.LEADER && timeLeft && !(ignored && to.isPresent())) {
-            return again(() -> attempt(to, ignored ? with(silent, target) : silent, until));
+        if (now.role() == RaftRole.LEADER && timeLeft && !(ignored && handover.to().isPresent())) {
+            return again(() -> attempt(handover, ignored ? with(silent, target) : silent));
         }
         return CompletableFuture.failedFuture(
                 new TransferException("Leadership did not move to " + target + ": " + cause.getMessage(), cause));
     }
 
-    private static CompletableFuture<MemberId> again(Supplier<CompletableFuture<MemberId>> step) {
+    private static <T> CompletableFuture<T> again(Supplier<CompletableFuture<T>> step) {
         return CompletableFuture.supplyAsync(step, AGAIN).thenCompose(next -> next);
     }
 
-    /** Asks Ratis to transfer leadership. Ratis refuses every command until the transfer succeeds or times out. */
+    /**
+     * Asks Ratis to transfer leadership. Ratis refuses every command until the transfer succeeds or times out.
+     *
+     * <p>If its call to the target fails very quickly, Ratis 3.3 reports the failure but keeps the transfer, without a
+     * timeout. The leader then refuses every command for as long as it leads, and only a new leader ends that. Such a
+     * transfer shows itself by answering a repeated request with the same exception object.
+     */
     private CompletableFuture<RaftClientReply> request(MemberId target, long until) {
-        long left = Math.min(attempt.toMillis(), TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime()));
-        return send(Optional.of(target), Math.max(1, left));
+        long left = Math.max(1, Math.min(attempt.toMillis(), TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));
+        CompletableFuture<RaftClientReply> first = send(Optional.of(target), left);
+        Optional<TransferLeadershipException> failure = failureSoFar(first);
+        if (failure.isEmpty()) {
+            return first;
+        }
+        CompletableFuture<RaftClientReply> second = send(Optional.of(target), left);
+        if (!failureSoFar(second).equals(failure)) {
+            return second;
+        }
+        LOG.warn("giving up leadership: Raft takes no commands after the failed handover to {}", target.name());
+        return becomeFollower(attempt).exceptionally(late -> null).thenCompose(follower -> first);
+    }
+
+    private static Optional<TransferLeadershipException> failureSoFar(CompletableFuture<RaftClientReply> reply) {
+        return Optional.ofNullable(reply.exceptionally(other -> null).getNow(null))
+                .map(RaftClientReply::getTransferLeadershipException);
     }
 
     private CompletableFuture<RaftClientReply> send(Optional<MemberId> target, long timeoutMillis) {
@@ -193,7 +273,7 @@ final class LeadershipTransfer {
         return more;
     }
 
-    private static CompletableFuture<MemberId> failed(String why) {
-        return CompletableFuture.failedFuture(new TransferException("Leadership did not move: " + why, null));
+    private CompletableFuture<MemberId> failed(String why) {
+        return CompletableFuture.failedFuture(new TransferException("Leadership did not move: " + why, null, steppingDown));
     }
 }

@@ -441,13 +441,13 @@ public final class RatisClusterMember implements ClusterMember {
 
     @Override
     public CompletableFuture<MemberId> transferLeadership(Optional<MemberId> to, Duration timeout) {
-        return raft().map(running -> beforeHandover.get().thenCompose(ready -> running.transfer.start(to, timeout)))
+        return raft().map(running -> running.transfer.start(to, beforeHandover, timeout))
                 .orElseGet(RatisClusterMember::noTransferYet);
     }
 
     @Override
     public CompletableFuture<Void> stepDown(Duration timeout) {
-        return raft().map(running -> beforeHandover.get().thenCompose(ready -> running.transfer.stepDown(timeout)))
+        return raft().map(running -> running.transfer.stepDown(beforeHandover, timeout))
                 .orElseGet(RatisClusterMember::noTransferYet);
     }
 

@@ -67,6 +67,7 @@ final class RunningRaft {
     /** Far below every limit that callers compare {@link #sinceLeaderHeard} with. */
     private static final Duration FRESH = Duration.ofMillis(250);
 
+    final RaftServer.Division division;
     final DivisionView view;
     final LedgerStateMachine stateMachine;
     final InProcessSubmission submission;
@@ -85,7 +86,6 @@ final class RunningRaft {
     private final UnreachableVoters away = new UnreachableVoters(System::nanoTime);
     private final VoteGracePeriod patience;
     private final RaftServer server;
-    private final RaftServer.Division division;
     private final Acknowledgements acknowledgements;
     private GroupConfiguration lastGroup = GroupConfiguration.configured(List.of());
 
@@ -140,12 +140,12 @@ final class RunningRaft {
         member.hello.acknowledgements(acknowledgements::record);
         // A member that was not heard for longer than this counts as down.
         Duration silent = settings.timeouts().max().multipliedBy(2);
-        transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, silent);
+        connections = new RaftConnections(server, division);
+        transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, connections, silent);
         submission =
                 new InProcessSubmission(server, division, stateMachine, member.calls, member.options.submitTimeout());
         changes = new GroupChanges(
                 server, member.layout.groupId(), settings.self(), view, this::leadership, member.clients, silent);
-        connections = new RaftConnections(server, division);
         notices = new CommitNotices(division);
     }
 

@@ -31,6 +31,12 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.apache.ratis.util.PeerProxyMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 
 /**
  * Keeps Raft's connections to all other members open, so that an election and the first entry after it need not wait
@@ -48,6 +54,7 @@ public final class RaftConnections {
     public static final Duration PROBE = Duration.ofSeconds(10);
 
     private static final Duration SILENCE = Duration.ofSeconds(2);
+    private static final String NO_ANSWER = "does not answer";
 
     private final RaftServer.Division division;
     private final PeerChannels channels;
@@ -140,6 +147,44 @@ public final class RaftConnections {
             all = all.thenCombine(ConnectionProbe.answers(channel, silence), Boolean::logicalAnd);
         }
         return all;
+    }
+
+    /**
+     * Asks a member whether it would start an election if its leader told it to. This is Ratis' call for that purpose,
+     * but without a request: {@link RaftGate.CandidacyInterceptor} judges a call by its headers, and gRPC ends a call
+     * without a request before Ratis sees it. So members of every version answer, and nothing happens on them.
+     *
+     * @return why the member would not; empty if it would. Completes on a thread of gRPC
+     */
+    public CompletableFuture<Optional<String>> whyNoCandidate(MemberId other, Duration limit) {
+        Optional<ManagedChannel> channel = others().stream()
+                .filter(member -> member.getId().equals(GroupLayout.peerId(other)))
+                .flatMap(member -> channelsTo(member).stream())
+                .findFirst();
+        if (channel.isEmpty()) {
+            return CompletableFuture.completedFuture(Optional.of(NO_ANSWER));
+        }
+        CompletableFuture<Optional<String>> answer = new CompletableFuture<>();
+        ClientCall<StartLeaderElectionRequestProto, StartLeaderElectionReplyProto> call = channel.get()
+                .newCall(
+                        RaftServerProtocolServiceGrpc.getStartLeaderElectionMethod(),
+                        CallOptions.DEFAULT.withDeadlineAfter(limit.toNanos(), TimeUnit.NANOSECONDS));
+        call.start(
+                new ClientCall.Listener<>() {
+                    @Override
+                    public void onClose(Status status, Metadata trailers) {
+                        answer.complete(
+                                switch (status.getCode()) {
+                                    case FAILED_PRECONDITION -> Optional.of("does not stand for election");
+                                    case UNAVAILABLE, DEADLINE_EXCEEDED -> Optional.of(NO_ANSWER);
+                                    default -> Optional.empty();
+                                });
+                    }
+                },
+                new Metadata());
+        call.request(1);
+        call.halfClose();
+        return answer;
     }
 
     /** Empty while Raft is being closed. */

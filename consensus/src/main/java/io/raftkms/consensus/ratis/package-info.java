@@ -26,6 +26,11 @@
  *     <td>{@code VoteContext.checkConf} refuses a candidate that is not in the voter's own configuration. If a voter
  *     was away while the candidate was added, and its vote is needed, nobody can be elected<td>the voter judges only
  *     term and log, as Raft has it: the candidate counts by its own configuration
+ * <tr><td>{@code LeadershipTransfer.request} (consensus.cluster)<td>if the call to the successor has failed by the time
+ *     {@code TransferLeadership.start} looks at it, or the successor has no appender, the request is answered but stays
+ *     pending without a timeout. The leader refuses every write from then on<td>{@code start} clears the pending request
+ * <tr><td>{@code RaftConnections.whyNoCandidate}<td>if the successor refuses later than that, {@code TransferLeadership}
+ *     refuses writes until its timeout<td>a refusal ends the transfer
  * <tr><td>{@code RatisProperties.ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the
  *     longer timeout of the first election ends with the first vote or leader
  *     ({@code RaftServerImpl.setFirstElection}), before members that have just started can commit an entry<td>it ends

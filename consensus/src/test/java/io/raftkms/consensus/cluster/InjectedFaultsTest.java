@@ -112,6 +112,10 @@ class InjectedFaultsTest {
         CodeInjectionForTesting.put(CALLED_TO_STAND, (local, remote, arguments) -> {
             first.compareAndSet(null, local);
             if (local.equals(first.get())) {
+                // It must not win either if the leader has to step down.
+                followers.stream()
+                        .filter(id -> id.toString().equals(local.toString()))
+                        .forEach(id -> cluster.member(id).standForElection(false));
                 throw new IllegalStateException("injected");
             }
             return true;

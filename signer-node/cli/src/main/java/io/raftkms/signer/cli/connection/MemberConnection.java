@@ -104,7 +104,8 @@ public final class MemberConnection implements AutoCloseable {
     }
 
     /**
-     * Runs a command that the leader carries out. The member passes it on to the leader if that is another one.
+     * Runs a command that the leader carries out. The member passes it on to the leader if that is another one. A
+     * command that meets a handover of leadership is repeated for up to ten seconds.
      *
      * @param lineFor the command line for another member's configuration file
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader, if the leader takes
@@ -120,7 +121,28 @@ public final class MemberConnection implements AutoCloseable {
      * @param limit how long the command itself may take
      */
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
-        awaitLeader();
+        long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
+        while (true) {
+            String leader = awaitLeader().leader();
+            try {
+                return askLeader(route, request, limit, lineFor);
+            } catch (CommandException failed) {
+                if (System.nanoTime() - deadline > 0 || !metHandover(failed, leader)) {
+                    throw failed;
+                }
+            }
+            pause();
+        }
+    }
+
+    /** Whether the command was not carried out because leadership is moving, or has moved away from this leader. */
+    private boolean metHandover(CommandException failed, String leader) {
+        MessageCode code = failed.failures().get(0).code();
+        return code == MessageCode.NO_LEADER
+                || (code == MessageCode.NOT_THE_LEADER && !leader.equals(status().leader()));
+    }
+
+    private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
         try {
             return answered(() -> client.call(route, request, limit.plus(MARGIN)));
         } catch (CommandException failed) {
@@ -206,12 +228,16 @@ public final class MemberConnection implements AutoCloseable {
                         MessageCode.NO_LEADER,
                         "no leader within " + LEADER_WAIT.toSeconds() + " s; no answer from: " + missing);
             }
-            try {
-                TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new CommandException(MessageCode.NO_LEADER, "interrupted while waiting for a leader", e);
-            }
+            pause();
+        }
+    }
+
+    private static void pause() {
+        try {
+            TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandException(MessageCode.NO_LEADER, "interrupted while waiting for a leader", e);
         }
     }
 

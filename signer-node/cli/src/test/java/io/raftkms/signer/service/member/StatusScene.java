@@ -49,7 +49,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,14 +144,7 @@ final class StatusScene implements AutoCloseable {
     }
 
     void reload() {
-        // The leader last: if it lost a key first, it would hand over leadership while the next command runs.
-        List<String> names = new ArrayList<>(running.keySet());
-        names.sort(Comparator.comparing(this::leadsNow));
-        names.forEach(name -> works("reload -c " + file(name)));
-    }
-
-    private boolean leadsNow(String name) {
-        return running.get(name).member().leadership().ready();
+        running.keySet().forEach(name -> works("reload -c " + file(name)));
     }
 
     /** Starts all members that do not run, and waits until each is healthy. */

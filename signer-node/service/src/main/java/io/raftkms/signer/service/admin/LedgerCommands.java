@@ -407,6 +407,9 @@ public final class LedgerCommands implements RouteGroup {
     private CompletableFuture<Answer> commit(Command command) {
         return member.submit(command).thenApply(outcome -> {
             if (outcome instanceof Submission.NoOutcome none) {
+                if (none.neverAppended()) {
+                    requireLeader(); // a handover may have begun since the command was checked
+                }
                 throw new CommandException(MessageCode.OUTCOME_UNKNOWN, none.reason());
             }
             return ((Submission.Applied) outcome).answer();

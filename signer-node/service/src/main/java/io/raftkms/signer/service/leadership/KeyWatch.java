@@ -20,6 +20,12 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import java.util.Set;
+import java.util.HashSet;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import io.raftkms.consensus.rule.KeyState;
 
 /**
  * Tests this member's keys, and reports whether another member signs with more of them.
@@ -33,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * </table>
  *
  * A key counts as unusable when it has not signed for a second. After one signature that did not verify, it counts as
- * unusable for good.
+ * unusable for good. Only keys count that are enrolled and not sealed, so the key of a prepared chain or of a pending
+ * rotation moves nothing.
  */
 public final class KeyWatch {
     private static final Logger LOG = LoggerFactory.getLogger(KeyWatch.class);
@@ -42,6 +49,8 @@ public final class KeyWatch {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
     /** A validator misses votes while its leader cannot sign. */
     private static final Duration FAILURE_CHECK_INTERVAL = Duration.ofMillis(100);
+    /** Operators reload members one after another. Until then, the others still have a key that this one has lost. */
+    static final Duration RELOAD_OF_OTHERS = Duration.ofSeconds(2);
     /** How many comparisons with the other members pass between two searches for keys that only they have. */
     private static final int SEARCH_EVERY = 10;
 
@@ -50,6 +59,7 @@ public final class KeyWatch {
     private final Supplier<Map<KeyId, VerifiedKey>> configured;
     private final Successors successors;
     private final Consumer<MemberId> moreKeys;
+    private final LongSupplier nanoTime;
 
     private final AtomicBoolean asking = new AtomicBoolean();
     private String trouble = "";
@@ -57,6 +67,11 @@ public final class KeyWatch {
     private String told = "";
     private volatile List<String> unsigned = List.of();
     private int compared;
+    private Set<KeyId> held = Set.of();
+    /** The enrolled keys that a reload has just taken away, and when the last of them went. */
+    private final Set<KeyId> removed = new HashSet<>();
+
+    private long removedNanos;
 
     /**
      * @param candidacy receives whether the keys speak against leading
@@ -68,12 +83,14 @@ public final class KeyWatch {
             Candidacy candidacy,
             Supplier<Map<KeyId, VerifiedKey>> configured,
             Successors successors,
-            Consumer<MemberId> moreKeys) {
+            Consumer<MemberId> moreKeys,
+            LongSupplier nanoTime) {
         this.member = member;
         this.candidacy = candidacy;
         this.configured = configured;
         this.successors = successors;
         this.moreKeys = moreKeys;
+        this.nanoTime = nanoTime;
     }
 
     public void start(ScheduledExecutorService scheduler) {
@@ -88,6 +105,7 @@ public final class KeyWatch {
 
     private void check() {
         Map<KeyId, VerifiedKey> keys = configured.get();
+        noteRemoved(keys);
         keys.values().stream().distinct().filter(VerifiedKey::isTestDue).forEach(health -> health.selfTest(SELF_TEST));
         judge(firstTrouble(keys).orElse(""));
         if (works() || !leads()) {
@@ -124,9 +142,13 @@ public final class KeyWatch {
             updateCandidacy();
         }
         if (!now.isEmpty() && asking.compareAndSet(false, true)) {
+            Set<KeyId> asked = enrolled(configured.get()::containsKey);
             successors.withMoreKeys().whenComplete((found, defect) -> {
                 asking.set(false);
-                compared(defect == null ? found : Optional.empty());
+                // A key that was enrolled or has arrived in the meantime counts for the others, but not for this member.
+                if (asked.equals(enrolled(configured.get()::containsKey))) {
+                    compared(defect == null ? found : Optional.empty());
+                }
             });
         }
     }
@@ -147,10 +169,40 @@ public final class KeyWatch {
             return;
         }
         if (better.isPresent()) {
-            moreKeys.accept(better.get());
+            if (!waitsForReloadOfOthers()) {
+                moreKeys.accept(better.get());
+            }
         } else if (compared++ % SEARCH_EVERY == 0) {
             successors.keysOnlyOnOthers().thenAccept(this::lacking);
         }
+    }
+
+    private synchronized void noteRemoved(Map<KeyId, VerifiedKey> keys) {
+        if (nanoTime.getAsLong() - removedNanos >= RELOAD_OF_OTHERS.toNanos()) {
+            removed.clear();
+        }
+        if (!held.equals(keys.keySet())) {
+            if (removed.addAll(enrolled(key -> held.contains(key) && !keys.containsKey(key)))) {
+                removedNanos = nanoTime.getAsLong();
+            }
+            held = Set.copyOf(keys.keySet());
+        }
+    }
+
+    /** Whether this member signs with every enrolled key, except those that a reload has just taken away. */
+    private synchronized boolean waitsForReloadOfOthers() {
+        Map<KeyId, VerifiedKey> keys = configured.get();
+        noteRemoved(keys);
+        return removed.containsAll(enrolled(
+                key -> !keys.containsKey(key) || keys.get(key).trouble(PATIENCE).isPresent()));
+    }
+
+    private Set<KeyId> enrolled(Predicate<KeyId> which) {
+        return member.ledger().keys().stream()
+                .filter(enrolled -> !enrolled.sealed())
+                .map(KeyState::key)
+                .filter(which)
+                .collect(Collectors.toSet());
     }
 
     private boolean leads() {

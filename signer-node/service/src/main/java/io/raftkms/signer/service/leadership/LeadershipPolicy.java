@@ -17,7 +17,8 @@ import java.util.Set;
  * <caption>The policy. If several rows are due, they ask in this order. No row waits for the answer to another.</caption>
  * <tr><th>#<th>cause<th>applies if<th>asks<th>successor<th>moves
  * <tr><td>1<td>{@link Cause#KEYS}<td>an enrolled key is missing here, or does not sign<td>never: {@link KeyWatch} compares
- *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once
+ *     keys on every member, at once and then every 500 ms<td>signs with more keys, even if it should not lead<td>at once;
+ *     but not for 2 s after a reload has taken an enrolled key away, because the other members may be next
  * <tr><td>2<td>{@link Cause#WITNESS}<td>this member is a witness, so nothing is signed<td>every 250 ms<td>signs with more
  *     keys, or else could lead<td>if the successor is up to date
  * <tr><td>3<td>{@link Cause#UNFIT}<td>its disk is full or slow, it is drained, or it has {@code never_leader}; unless row 2
@@ -35,7 +36,8 @@ import java.util.Set;
  *
  * <p>A member "could lead" if it answers, signs with as many keys, has disk space, and is neither drained nor configured
  * with {@code never_leader}. Only a ready leader asks, except in rows 1 and 4. {@link TransferAttempts} drops a move while
- * another is under way, and for 1 s after a failed one, doubled after each failure up to 64 s.
+ * another is under way, and for 1 s after a failed one that has delayed signatures, doubled after each such failure
+ * up to 64 s.
  *
  * <p>Row 3 needs two answers because a member that is being drained transfers leadership itself, and this must not come in
  * between. Row 4 is slow because the successor may be no better off. In row 5 only a leader can find out whether it reaches

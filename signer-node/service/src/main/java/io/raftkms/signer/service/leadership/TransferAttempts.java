@@ -15,17 +15,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import io.raftkms.consensus.cluster.TransferException;
 
 /**
  * Transfers leadership to another member; one attempt at a time. Nothing is signed during an attempt, so after each
  * failure the next one waits longer. Otherwise a leader would sign hardly anything while it waits for a successor that
- * cannot be elected.
+ * cannot be elected. A successor that refuses before the attempt begins has delayed nothing, and causes no wait.
  */
 public final class TransferAttempts {
     private static final Logger LOG = LoggerFactory.getLogger(TransferAttempts.class);
     private static final Duration LIMIT = Duration.ofSeconds(3);
     static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
     static final Duration LONGEST_PAUSE = Duration.ofSeconds(64);
+    /** A failure that is older than this does not lengthen the pause after the next one. */
+    static final Duration FORGOTTEN = Duration.ofMinutes(10);
 
     private final ClusterMember member;
     private final LongSupplier nanoTime;
@@ -68,10 +71,10 @@ public final class TransferAttempts {
             LOG.warn("handed leadership to {}", leader.name());
             return;
         }
-        failedAtNanos = nanoTime.getAsLong();
-        Duration longer = pause.isZero() ? FIRST_PAUSE : pause.multipliedBy(2);
-        pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (!(cause instanceof TransferException refused) || refused.begun()) {
+            pauseLonger();
+        }
         String reason = String.valueOf(cause.getMessage());
         if (!reason.equals(lastFailure)) {
             lastFailure = reason;
@@ -79,9 +82,17 @@ public final class TransferAttempts {
         }
     }
 
+    private void pauseLonger() {
+        long now = nanoTime.getAsLong();
+        boolean first = pause.isZero() || now - failedAtNanos > FORGOTTEN.toNanos();
+        Duration longer = first ? FIRST_PAUSE : pause.multipliedBy(2);
+        pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+        failedAtNanos = now;
+    }
+
     /**
-     * Before this member stops: prefers a member that says that it may lead. By itself, Raft could ask one that refuses,
-     * and nothing is signed until that attempt has timed out.
+     * Before this member stops: prefers a member that says that it may lead. By itself, Raft could choose one that
+     * stands for election but has fewer keys.
      */
     public void beforeStop(Successors successors) {
         Optional<MemberId> able = member.leadership().role() == RaftRole.LEADER

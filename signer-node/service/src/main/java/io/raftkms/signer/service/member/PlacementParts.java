@@ -28,7 +28,7 @@ record PlacementParts(LeaderPlacement placement, KeyWatch keyWatch, NearestMembe
         loop.start(cluster.checks());
         return new PlacementParts(
                 placement,
-                new KeyWatch(member, candidacy, keys::byId, health.successors(), loop::foundMoreKeys),
+                new KeyWatch(member, candidacy, keys::byId, health.successors(), loop::foundMoreKeys, System::nanoTime),
                 new NearestMember(member, links::status, links::yieldToOtherMember),
                 transfer);
     }

@@ -29,6 +29,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
+import java.util.HashMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KeyWatchTest {
     private final FakeMember member = new FakeMember();
@@ -38,6 +41,7 @@ class KeyWatchTest {
     private final KeyId keyId = new KeyId("chain-1", key.publicKey());
     private KeyWatch watch;
     private final VerifiedKey health = new VerifiedKey(key, key.publicKey(), nanos::get);
+    private final Map<KeyId, VerifiedKey> configured = new HashMap<>(Map.of(keyId, health));
 
     @Test
     void keysAreTestedAtTheFirstLook() {
@@ -196,6 +200,114 @@ class KeyWatchTest {
         assertThat(member.transfers).hasSize(3);
     }
 
+    @Test
+    void successorThatRefusesBeforeTheHandoverBeginsIsAskedAgainAtOnce() {
+        leadWithoutAKeyOfB();
+
+        member.transfers.get(0).moved().completeExceptionally(new TransferException("does not stand", null, false));
+        look();
+
+        assertThat(member.transfers).hasSize(2);
+    }
+
+    @Test
+    void oldFailureDoesNotLengthenThePause() {
+        leadWithoutAKeyOfB();
+        member.transfers.get(0).moved().completeExceptionally(new TransferException("not up to date", null));
+        pass(TransferAttempts.FORGOTTEN.plusSeconds(1));
+
+        member.transfers.get(1).moved().completeExceptionally(new TransferException("not up to date", null));
+        pass(TransferAttempts.FIRST_PAUSE);
+
+        assertThat(member.transfers).hasSize(3);
+    }
+
+    private void leadWithoutAKeyOfB() {
+        KeyId second = new KeyId("chain-2", key.publicKey());
+        enrol(second);
+        member.lead(1);
+        member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(second, true)));
+        watch();
+        look();
+        assertThat(member.transfers).hasSize(1);
+    }
+
+    /** The key of a prepared chain, or that of a pending rotation. */
+    @ParameterizedTest
+    @ValueSource(strings = {"chain-2", "chain-1"})
+    void keyThatOnlyAnotherMemberHasMovesLeadershipOnceItIsEnrolled(String chain) {
+        KeyId next = new KeyId(chain, new RecordedKey(2).publicKey());
+        enrol(keyId);
+        member.lead(1);
+        member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(keyId, true), MemberFacts.Key.of(next, true)));
+        watch();
+        look();
+        pass(Duration.ofMinutes(1));
+        assertThat(member.transfers).isEmpty();
+        assertThat(member.candidacies).isEmpty();
+
+        enrol(next);
+        look();
+
+        assertThat(member.transfers).extracting(FakeMember.Transfer::to).containsExactly(Optional.of(FakeMember.B));
+    }
+
+    @Test
+    void leaderThatIsReloadedFirstStaysIfTheOthersLoseTheKeyToo() {
+        loseTheKeyByReload();
+
+        member.answerStatus(FakeMember.B, facts());
+        pass(KeyWatch.RELOAD_OF_OTHERS);
+
+        assertThat(member.transfers).isEmpty();
+        assertThat(member.candidacies).endsWith(true);
+    }
+
+    @Test
+    void leaderThatAloneLosesAKeyByReloadHandsOverSoon() {
+        loseTheKeyByReload();
+
+        pass(KeyWatch.RELOAD_OF_OTHERS);
+
+        assertThat(member.transfers).hasSize(1);
+    }
+
+    @Test
+    void reloadDoesNotDelayTheHandoverForAnotherKey() {
+        loseTheKeyByReload();
+
+        enrol(new KeyId("chain-2", key.publicKey()));
+        look();
+
+        assertThat(member.transfers).hasSize(1);
+    }
+
+    private void loseTheKeyByReload() {
+        enrol(keyId);
+        member.lead(1);
+        member.answerStatus(FakeMember.B, facts(MemberFacts.Key.of(keyId, true)));
+        member.answerStatus(FakeMember.C, facts());
+        watch();
+        look();
+        configured.clear();
+        look();
+        assertThat(member.transfers).isEmpty();
+    }
+
+    @Test
+    void keyThatArrivesWhileTheOthersAreAskedMovesNothing() {
+        enrol(keyId);
+        configured.clear();
+        member.lead(1);
+        watch();
+        look();
+
+        configured.put(keyId, health);
+        List.copyOf(member.statusCalls).forEach(call -> call.reply().complete(facts(MemberFacts.Key.of(keyId, true))));
+
+        assertThat(member.transfers).isEmpty();
+    }
+
     /** For example, the chain has a new id, and no configuration contains the old one any more. */
     @Test
     void keyThatNobodyHasKeepsNobodyFromLeading() {
@@ -288,12 +400,13 @@ class KeyWatchTest {
     }
 
     private void watch() {
-        Successors successors =
-                new Successors(member, () -> List.of(MemberFacts.Key.of(keyId, MemberKeys.usable(health))));
+        Successors successors = new Successors(member, () -> configured.entrySet().stream()
+                .map(one -> MemberFacts.Key.of(one.getKey(), MemberKeys.usable(one.getValue())))
+                .toList());
         Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get);
         // The loop's timer does not run: a move for keys must not wait for it.
         LeadershipLoop loop = LeadershipParts.loop(member, candidacy, successors, nanos::get);
-        watch = new KeyWatch(member, candidacy, () -> Map.of(keyId, health), successors, loop::foundMoreKeys);
+        watch = new KeyWatch(member, candidacy, () -> Map.copyOf(configured), successors, loop::foundMoreKeys, nanos::get);
         watch.start(scheduler);
     }
 
