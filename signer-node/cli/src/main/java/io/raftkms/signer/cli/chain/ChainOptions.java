@@ -4,24 +4,38 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.service.api.ChainDraft;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
-import io.raftkms.signer.service.api.ChainDraft;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
 final class ChainOptions {
+    private static final Pattern RELAY = Pattern.compile("([^:,]*)(?::([0-9]{1,5}))?(?:,rpc=(off|[1-9][0-9]{0,4}))?");
+    private static final String RELAY_FORM =
+            "a relay with its port is NAME:PORT, such as node-1:26658, and may be followed by ,rpc=PORT or ,rpc=off";
+
     @Option(
             names = "--relay",
             paramLabel = "NAME[:PORT]",
             description = "The relay on the node's host, and the loopback port on which the node listens for it."
                     + " Default port: the one that the relay dials for this chain, or else one that no other chain uses."
-                    + " Repeat for several nodes.")
+                    + " Repeat for several nodes; add ,rpc=PORT or ,rpc=off if their RPC ports differ.")
     private List<String> relays;
+
+    @Option(
+            names = "--relay-rpc",
+            paramLabel = "PORT",
+            description =
+                    "The loopback port on which the relay reads the node's RPC for the cluster, unless the chain has"
+                            + " --rpc. Default: 26657.")
+    private Integer relayRpc;
 
     @Option(
             names = "--validator",
@@ -42,6 +56,9 @@ final class ChainOptions {
 
     @Option(names = "--no-relay", description = "Use no relay.")
     private boolean noRelay;
+
+    @Option(names = "--no-relay-rpc", description = "Do not let the relay read the node's RPC.")
+    private boolean noRelayRpc;
 
     @Option(names = "--no-validator", description = "Let the members dial no node.")
     private boolean noValidator;
@@ -76,6 +93,10 @@ final class ChainOptions {
     /** Refuses options that contradict each other. */
     void check(BaseCommand command) {
         command.require(relays == null || !noRelay, "give either --relay or --no-relay");
+        command.require(relayRpc == null || !noRelayRpc, "give either --relay-rpc or --no-relay-rpc");
+        command.require(
+                relayRpc == null || (relayRpc >= 1 && relayRpc <= 65_535),
+                "--relay-rpc is 1 to 65535, not " + relayRpc);
         command.require(validators == null || !noValidator, "give either --validator or --no-validator");
         command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
@@ -83,11 +104,13 @@ final class ChainOptions {
 
     boolean isAnyGiven() {
         return noRelay
+                || noRelayRpc
                 || noValidator
                 || noRpc
                 || noMaxHeight
                 || Stream.of(
                                 relays,
+                                relayRpc,
                                 validators,
                                 rpc,
                                 maxHeight,
@@ -105,7 +128,7 @@ final class ChainOptions {
     /** The name of the first relay that is given. */
     Optional<String> firstRelay() {
         return orEmpty(relays).stream()
-                .map(relay -> relay.replaceFirst(":.*", ""))
+                .map(relay -> relay.replaceFirst("[:,].*", ""))
                 .findFirst();
     }
 
@@ -113,7 +136,8 @@ final class ChainOptions {
     boolean namesAddress() {
         return validators != null
                 || rpc != null
-                || (relays != null && relays.stream().anyMatch(relay -> relay.contains(":")));
+                || relayRpc != null
+                || orEmpty(relays).stream().anyMatch(relay -> relay.matches(".*[:=][0-9].*"));
     }
 
     /**
@@ -124,8 +148,16 @@ final class ChainOptions {
      */
     ChainDefinition applyTo(ChainDefinition chain, ToIntFunction<String> defaultPort) {
         List<RelayNode> relayNodes = relays == null && !noRelay
-                ? chain.relays()
-                : orEmpty(relays).stream().map(relay -> relayNode(relay, chain, defaultPort)).toList();
+                ? chain.relays().stream()
+                        .map(node -> new RelayNode(
+                                node.relay(), node.port(), givenRpcPort().orElse(node.rpcPort())))
+                        .toList()
+                : orEmpty(relays).stream()
+                        .map(relay -> relayNode(relay, chain, defaultPort))
+                        .toList();
+        if (relayRpc != null && relayNodes.isEmpty()) {
+            throw new IllegalArgumentException("--relay-rpc needs a relay. Without one, give --rpc URL");
+        }
         List<String> directNodes = validators == null && !noValidator ? chain.validators() : orEmpty(validators);
         boolean namesSeveral = orEmpty(relays).size() + orEmpty(validators).size() > 1;
         boolean shared = Objects.requireNonNullElse(sharedKey, chain.sharedKey() || namesSeveral);
@@ -141,7 +173,8 @@ final class ChainOptions {
                 .sharedKey(shared)
                 .rawBytes(Objects.requireNonNullElse(rawBytes, chain.rawBytes()))
                 .guessVotes(Objects.requireNonNullElse(guessVotes, chain.guessVotes()))
-                .stopOnForeignSignature(Objects.requireNonNullElse(stopOnForeignSignature, chain.stopOnForeignSignature()))
+                .stopOnForeignSignature(
+                        Objects.requireNonNullElse(stopOnForeignSignature, chain.stopOnForeignSignature()))
                 .removed(false)
                 .definition();
     }
@@ -149,6 +182,7 @@ final class ChainOptions {
     /** The options of {@code chain set} that turn one definition into the other, each with a space before it. */
     static String between(ChainDefinition from, ChainDefinition to) {
         String options = listOption("relay", ChainText.relays(from), ChainText.relays(to))
+                + (needsUsualRpc(from, to) ? " --relay-rpc " + RelayNode.USUAL_RPC : "")
                 + listOption("validator", from.validators(), to.validators())
                 + listOption("rpc", from.rpc(), to.rpc())
                 + listOption(
@@ -162,23 +196,54 @@ final class ChainOptions {
                 + flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature());
     }
 
-    /** @throws IllegalArgumentException unless the text is {@code NAME:PORT} */
-    static RelayNode relayNode(String text) {
-        if (!text.matches("[^:]*:[0-9]{1,5}")) {
-            throw new IllegalArgumentException("a relay with its port is NAME:PORT, such as node-1:26658");
-        }
-        int colon = text.indexOf(':');
-        return new RelayNode(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
+    /** A relay that is given without its RPC port would keep the port that it has. */
+    private static boolean needsUsualRpc(ChainDefinition from, ChainDefinition to) {
+        return !from.relays().equals(to.relays())
+                && from.relays().stream().anyMatch(node -> node.rpcPort() != RelayNode.USUAL_RPC)
+                && to.relays().stream().anyMatch(node -> node.rpcPort() == RelayNode.USUAL_RPC);
     }
 
-    private static RelayNode relayNode(String text, ChainDefinition chain, ToIntFunction<String> defaultPort) {
-        if (text.contains(":")) {
-            return relayNode(text);
+    /** @throws IllegalArgumentException unless the text is as {@link RelayNode#text} writes it */
+    static RelayNode relayNode(String text) {
+        Matcher parts = RELAY.matcher(text);
+        if (!parts.matches() || parts.group(2) == null) {
+            throw new IllegalArgumentException(RELAY_FORM);
         }
-        return chain.relays().stream()
-                .filter(node -> node.relay().equals(text))
+        return new RelayNode(
+                parts.group(1), Integer.parseInt(parts.group(2)), rpcPort(parts).orElse(null));
+    }
+
+    /** What the text and the options leave out stays as the chain has it for this relay. */
+    private RelayNode relayNode(String text, ChainDefinition chain, ToIntFunction<String> defaultPort) {
+        Matcher parts = RELAY.matcher(text);
+        if (!parts.matches()) {
+            throw new IllegalArgumentException(RELAY_FORM);
+        }
+        String name = parts.group(1);
+        Optional<Integer> port = Optional.ofNullable(parts.group(2)).map(Integer::valueOf);
+        List<RelayNode> named = chain.relays().stream()
+                .filter(node -> node.relay().equals(name))
+                .toList();
+        Optional<RelayNode> present = named.stream()
+                .filter(node -> port.equals(Optional.of(node.port())))
                 .findFirst()
-                .orElseGet(() -> new RelayNode(text, defaultPort.applyAsInt(text)));
+                .or(() -> named.stream().findFirst());
+        return new RelayNode(
+                name,
+                port.or(() -> present.map(RelayNode::port)).orElseGet(() -> defaultPort.applyAsInt(name)),
+                rpcPort(parts)
+                        .or(this::givenRpcPort)
+                        .or(() -> present.map(RelayNode::rpcPort))
+                        .orElse(null));
+    }
+
+    private static Optional<Integer> rpcPort(Matcher relay) {
+        return Optional.ofNullable(relay.group(3))
+                .map(port -> port.equals("off") ? RelayNode.NO_RPC : Integer.parseInt(port));
+    }
+
+    private Optional<Integer> givenRpcPort() {
+        return noRelayRpc ? Optional.of(RelayNode.NO_RPC) : Optional.ofNullable(relayRpc);
     }
 
     private static List<String> orEmpty(List<String> values) {

@@ -60,8 +60,8 @@ import picocli.CommandLine.Parameters;
         name = "take-over",
         description = {
             "Let the cluster sign for a prepared chain, and show the progress until a vote is in a block.",
-            "With RPC, no state file is needed: start the command while the old signer runs, and stop that signer when the"
-                    + " command asks. If the command is interrupted, run it again."
+            "With RPC, which a relay reads by default, no state file is needed: start the command while the old signer"
+                    + " runs, and stop that signer when the command asks. If the command is interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -149,8 +149,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         MemberConnection connection = cluster.connection();
         ChainDefinition defined = cluster.inUse(id);
         KeyId key = defined.key();
-        ChainReading chain =
-                ChainReading.of(connection.configuration(), id, watch.addresses(), environment.clock(), this::say);
+        ChainReading chain = ChainReading.of(connection, id, watch.addresses(), environment.clock(), this::say);
         connection.awaitLeader();
         Optional<KeyReport> known = KeyHolders.find(connection.ledger().keys(), key);
         Optional<KeyReport> enrolled = known.filter(one -> !KeyHolders.isSealed(one));
@@ -200,7 +199,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     private LedgerReport.Mark continued(KeyReport enrolled, ChainReading chain) {
-        if (enrolled.withoutStateFile() != null && !chain.hasAddresses()) {
+        if (enrolled.withoutStateFile() != null && !chain.hasRpc()) {
             throw new CommandException(
                     MessageCode.TAKE_OVER_UNFINISHED,
                     id + " was taken over without a state file, so only RPC can confirm its mark",
@@ -254,11 +253,12 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             return plan.mark();
         }
         if (height == null && !chainWaits.yes()) {
-            new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
-                    .require(
-                            String.valueOf(shown),
-                            "Check in a block explorer that the chain has just passed this height, and type it: ",
-                            "the height " + shown);
+            String typed = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--height or --yes")
+                    .console()
+                    .readLine("Look up the chain's height in a block explorer, and type it: ");
+            // The chain has gone on while the operator looked.
+            long now = chain.read(rpc -> Optional.of(rpc.current().height())).orElse(shown);
+            floor = typedHeight(typed, shown, now);
         }
         if (!oldSignerStopped) {
             StateImport.askWhetherStopped("Stop the old signer now. " + String.join(" ", nodeSetup));
@@ -271,10 +271,30 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 .mark();
     }
 
+    /**
+     * The height that the operator has typed, if it agrees with RPC.
+     *
+     * @param typed null at the end of the input
+     * @param before the height that RPC showed before the question
+     * @param after the height that it showed after the answer
+     */
+    static long typedHeight(String typed, long before, long after) {
+        String digits = String.valueOf(typed).strip();
+        long height = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : -1;
+        if (height < before || height - Math.max(before, after) > AHEAD) {
+            throw new CommandException(
+                    MessageCode.NOT_CONFIRMED,
+                    "the answer was not the height " + before + ", or one shortly after it",
+                    "Run the command again, and type the height. If the explorer is far ahead, the RPC node is behind:"
+                            + " give another one with --rpc.");
+        }
+        return height;
+    }
+
     /** The newest block of a chain that goes on without the key. */
     private long checkedHeight(ChainReading chain, KeyId key) {
         String withFile = "stop the old signer, and give its state file with --state";
-        if (!chain.hasAddresses()) {
+        if (!chain.hasRpc()) {
             throw refused(
                     id + " has no rpc, so the cluster cannot find out where the chain is",
                     "Add --rpc with the address of a node of the chain, or " + withFile
@@ -301,8 +321,13 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             }
             return newest;
         } catch (IOException e) {
+            String port = chain.sources().usesRelays()
+                    ? " If the node's RPC listens on another port of 127.0.0.1, name it first: "
+                            + commandLine("chain set " + id) + " --relay-rpc PORT"
+                    : "";
             throw refused(
-                    id + " cannot be read: " + e.getMessage(), "Give another node with --rpc, or " + withFile + ".");
+                    id + " cannot be read: " + e.getMessage(),
+                    "Give another node with --rpc, or " + withFile + "." + port);
         }
     }
 

@@ -56,10 +56,10 @@ final class ChainText {
                 .toList();
     }
 
-    /** Each as {@code NAME:PORT}. */
+    /** Each as {@link RelayNode#text}. */
     static List<String> relays(ChainDefinition chain) {
         return chain.relays().stream()
-                .map(node -> node.relay() + ":" + node.port())
+                .map(RelayNode::text)
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.chain.RpcSources;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -238,7 +239,7 @@ final class KnownChains {
                     + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
         if (chain.stopOnForeignSignature()
-                && chain.rpc().isEmpty()
+                && RpcSources.of(chain).isEmpty()
                 && file.chain(chain.id()).flatMap(ChainSettings::commits).isEmpty()) {
             warnings.add("stop_on_foreign_signature has no effect without rpc.");
         }

@@ -79,7 +79,7 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         String present = ConsensusAddress.of(chain.key().publicKey()).hex();
         Optional<String> why;
         try {
-            why = ChainReading.of(connection.configuration(), chain.id(), List.of(), clock, say)
+            why = ChainReading.of(connection, chain.id(), List.of(), clock, say)
                     .require(rpc -> {
                         Commit commit = rpc.commit(rpc.current().height());
                         ValidatorSet validators = rpc.validators(commit);

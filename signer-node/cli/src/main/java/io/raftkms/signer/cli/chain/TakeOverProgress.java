@@ -70,6 +70,8 @@ final class TakeOverProgress {
     private LedgerReport.Mark firstSigned;
     private boolean precommitted;
     private Long block;
+    /** Whether the last search for a vote has failed. */
+    private boolean unreadable;
 
     /**
      * What was seen.
@@ -114,7 +116,7 @@ final class TakeOverProgress {
             Duration waited = Duration.ofNanos(System.nanoTime() - began);
             boolean late = waited.compareTo(limit) >= 0;
             look(late || waited.compareTo(CONNECT) >= 0);
-            if (chain.hasAddresses() ? block != null : precommitted) {
+            if (awaitsBlock() ? block != null : precommitted) {
                 return seen();
             }
             if (late) {
@@ -122,6 +124,11 @@ final class TakeOverProgress {
             }
             pause();
         }
+    }
+
+    /** The usual RPC port behind a relay is only tried, so a take-over ends without it too. */
+    private boolean awaitsBlock() {
+        return chain.hasRpc() && !(chain.sources().isOptional() && unreadable);
     }
 
     /** A follower applies the enrolment or the unsealing a moment after the leader. */
@@ -228,7 +235,7 @@ final class TakeOverProgress {
 
     /** Repeated, because a new leader does not know the addresses of the command line. */
     private void askLeaderToConfirm() {
-        if (!chain.hasAddresses()) {
+        if (!chain.hasRpc()) {
             return;
         }
         try {
@@ -262,7 +269,9 @@ final class TakeOverProgress {
                         return Optional.<Long>empty();
                     })
                     .orElse(null);
+            unreadable = false;
         } catch (IOException e) {
+            unreadable = true;
             once("the commits cannot be read: " + e.getMessage());
         }
     }
@@ -270,7 +279,7 @@ final class TakeOverProgress {
     private CommandException unfinished() {
         String what = firstSigned == null
                 ? " has not signed yet"
-                : chain.hasAddresses() ? " has no vote in a block yet" : " has not signed a precommit yet";
+                : awaitsBlock() ? " has no vote in a block yet" : " has not signed a precommit yet";
         return new CommandException(
                 MessageCode.TAKE_OVER_UNFINISHED,
                 "the key of " + key.chainId() + " is enrolled, but" + what

@@ -179,6 +179,13 @@ final class RelayCommands {
                 description = "A chain for which it may ask. Repeat it for each of its chains.")
         private List<String> chains;
 
+        /**
+         * What {@code --json} prints.
+         *
+         * @param admit the command that admits the new key in place of the old one
+         */
+        record Renewed(String name, String directory, List<String> chains, String admit) {}
+
         RelayRenewCommand(Environment environment) {
             super(environment);
         }
@@ -202,14 +209,15 @@ final class RelayCommands {
             } catch (IOException e) {
                 throw Text.notWritten(directory, e);
             }
-            result.print(new Result(relay, directory.toString(), renewed.chains()), text -> {
+            String admit = renewed.admittingCommand() + " --replace";
+            result.print(new Renewed(relay, directory.toString(), renewed.chains(), admit), text -> {
                 text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
                 text.println(
                         "Copy its files to tls/ in the relay's home, for the relay's user only, and restart the relay.");
                 text.println(
                         "This is a new key. If the old key is admitted, the relay loses the chains that it has through"
                                 + " that admission at the restart. To keep them, run this on a member with keys when you restart it:");
-                text.println("  " + renewed.admittingCommand() + " --replace");
+                text.println("  " + admit);
             });
             return ExitCode.OK.code();
         }

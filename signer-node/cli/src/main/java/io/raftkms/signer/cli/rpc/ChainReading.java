@@ -2,24 +2,35 @@ package io.raftkms.signer.cli.rpc;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.RelayReadReport;
+import io.raftkms.signer.service.api.RelayReadRequest;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.chain.RpcSources;
+import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.RelayedRpc;
+import io.raftkms.signer.service.rpc.RpcReply;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
- * What a command reads from a chain before it sets a mark. A chain without an RPC address, or one that cannot be read,
+ * What a command reads from a chain before it sets a mark. A chain without RPC, or one that cannot be read,
  * refuses nothing and proves nothing; the operator gets a note about the latter.
  */
 public final class ChainReading {
@@ -27,13 +38,19 @@ public final class ChainReading {
     private static final int TRIES = 3;
 
     private final Optional<ChainRpc> chain;
+    private final RpcSources sources;
     private final Clock clock;
     private final Consumer<String> say;
 
     /** @param say prints a line for the operator */
     public ChainReading(String chainId, List<URI> addresses, Clock clock, Consumer<String> say) {
+        this(new RpcSources(chainId, addresses, List.of(), false), RelayedRpc.NONE, clock, say);
+    }
+
+    private ChainReading(RpcSources sources, RelayedRpc relays, Clock clock, Consumer<String> say) {
+        this.sources = sources;
         try {
-            this.chain = addresses.isEmpty() ? Optional.empty() : Optional.of(new ChainRpc(chainId, addresses, CALL));
+            this.chain = sources.isEmpty() ? Optional.empty() : Optional.of(sources.reader(relays, CALL));
         } catch (IllegalArgumentException e) {
             throw new CommandException(MessageCode.USAGE, "--rpc: " + e.getMessage(), e);
         }
@@ -41,22 +58,53 @@ public final class ChainReading {
         this.say = say;
     }
 
-    /** From the addresses that the operator gave, and from the chain's {@code rpc} in its definition or in the file. */
+    /**
+     * From the addresses that the operator gave, and from the chain's {@code rpc} in its definition or in the file. Without
+     * any, from the nodes behind the chain's relays, which the member asks.
+     */
     public static ChainReading of(
-            Configuration configuration, String chainId, List<URI> given, Clock clock, Consumer<String> say) {
-        Stream<URI> configured = DefinedChains.addTo(configuration).chain(chainId).stream()
-                .flatMap(chain -> chain.commits().stream())
-                .flatMap(commits -> commits.addresses().stream());
-        return new ChainReading(
-                chainId, Stream.concat(given.stream(), configured).toList(), clock, say);
+            MemberConnection member, String chainId, List<URI> given, Clock clock, Consumer<String> say) {
+        Configuration file = member.configuration();
+        Map<String, ChainDefinition> defined = AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
+                .chains();
+        RpcSources sources = RpcSources.of(
+                chainId, DefinedChains.addTo(file, defined).chain(chainId), Optional.ofNullable(defined.get(chainId)));
+        return new ChainReading(sources.with(given), through(member), clock, say);
+    }
+
+    private static RelayedRpc through(MemberConnection member) {
+        return (node, chainId, question, limit) -> {
+            RelayReadRequest request = new RelayReadRequest(
+                    node.relay(),
+                    node.port(),
+                    chainId,
+                    question.method().name(),
+                    question.height(),
+                    question.page(),
+                    limit.toMillis());
+            try {
+                RelayReadReport read = member.call(AdminRoute.RELAY_READ, request);
+                return read.failure() == null
+                        ? CompletableFuture.completedFuture(new RpcReply(read.status(), read.body()))
+                        : CompletableFuture.failedFuture(new IOException(read.failure()));
+            } catch (CommandException e) {
+                return CompletableFuture.failedFuture(
+                        new IOException(e.failures().get(0).detail(), e));
+            }
+        };
     }
 
     public ChainReading withoutAddresses() {
         return new ChainReading("", List.of(), clock, say);
     }
 
-    public boolean hasAddresses() {
+    /** Whether there is anything to read from. Only a read shows whether it works. */
+    public boolean hasRpc() {
         return chain.isPresent();
+    }
+
+    public RpcSources sources() {
+        return sources;
     }
 
     /**

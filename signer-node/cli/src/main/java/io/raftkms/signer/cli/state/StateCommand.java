@@ -182,7 +182,7 @@ public final class StateCommand extends CommandGroup {
 
         @Override
         protected EnrolmentReport ask(MemberConnection connection) {
-            warnIfHalted(connection.configuration());
+            warnIfHalted(connection);
             return connection.onLeader(
                     AdminRoute.INIT, request(), file -> "raftkms state init -c " + file + arguments());
         }
@@ -192,10 +192,10 @@ public final class StateCommand extends CommandGroup {
             StateCommand.print(report, out);
         }
 
-        private void warnIfHalted(Configuration configuration) {
+        private void warnIfHalted(MemberConnection connection) {
             if (start.floor != null) {
                 Floor floor = start.floor;
-                ChainReading.of(configuration, key.chainId(), List.of(), environment.clock(), this::say)
+                ChainReading.of(connection, key.chainId(), List.of(), environment.clock(), this::say)
                         .warnIfHaltedBelow(
                                 LedgerCommands.usage(
                                         () -> LedgerCommands.position(floor.height, floor.round, floor.step)),

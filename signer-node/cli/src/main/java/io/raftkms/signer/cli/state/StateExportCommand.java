@@ -18,6 +18,7 @@ import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ExportReport;
 import io.raftkms.signer.service.api.ExportRequest;
+import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.export.Bundle;
@@ -34,6 +35,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -178,7 +180,12 @@ final class StateExportCommand extends BaseCommand {
     }
 
     private void confirm(MemberConnection connection) {
-        connection.ledger().keys().stream()
+        LedgerReport ledger = connection.ledger();
+        // After a rotation, the chain also has the sealed key from before.
+        Optional<KeyReport> meant = key.in(ledger);
+        ledger.keys().stream()
+                .filter(one ->
+                        meant.isEmpty() || one.publicKey().equals(meant.get().publicKey()))
                 .filter(one ->
                         one.chainId().equals(key.chainId()) && one.state().equals("sealed"))
                 .forEach(one -> say("warning: key " + one.address() + " is already sealed, at " + Text.mark(one.mark())

@@ -179,7 +179,7 @@ public final class StateImport {
     }
 
     private ChainReading chain() {
-        return ChainReading.of(connection.configuration(), key.chainId(), watch.addresses(), environment.clock(), say);
+        return ChainReading.of(connection, key.chainId(), watch.addresses(), environment.clock(), say);
     }
 
     /** The key that the member would enrol from this file. */

@@ -1,6 +1,8 @@
 package io.raftkms.signer.cli.state;
 
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -15,10 +17,13 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.MarkReport;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -79,15 +84,16 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
 
     @Override
     protected MarkReport ask(MemberConnection connection) {
-        Configuration configuration = connection.configuration();
-        ChainReading chain = ChainReading.of(configuration, key.chainId(), rpc, environment.clock(), this::say);
+        ChainReading chain = ChainReading.of(connection, key.chainId(), rpc, environment.clock(), this::say);
         Optional<KeyReport> enrolled = key.in(connection.ledger());
         if (chainWaits.given()) {
             WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);
             HeightRoundStep floor = height != null
                     ? position()
                     : HeightRoundStep.endOf(waiting.height().orElseThrow(this::noHeight) - 1);
-            enrolled.ifPresent(one -> waiting.check(floor, reached(one), one.address()));
+            enrolled.ifPresentOrElse(
+                    one -> waiting.check(floor, reached(one), one.address()),
+                    () -> possibleAddresses(connection).forEach(address -> waiting.check(floor, floor, address)));
             if (height == null) {
                 waiting.ask(floor.nextHeight());
             }
@@ -100,6 +106,26 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
                 AdminRoute.RAISE,
                 RaiseRequest.of(key.chainId(), key.publicKey(), mark, false),
                 file -> "raftkms state raise -c " + file + key.arguments() + Text.positionOptions(mark));
+    }
+
+    /**
+     * The keys that the leader may take for the meant one, when this member's ledger does not show it: the member may be
+     * behind, or the chain has several keys.
+     */
+    private List<String> possibleAddresses(MemberConnection connection) {
+        ClusterReport status = connection.status();
+        Stream<String> held = status.answering().stream()
+                .flatMap(member -> member.facts().keys().stream())
+                .filter(one -> one.chainId().equals(key.chainId()))
+                .map(MemberFacts.Key::publicKey);
+        Stream<String> known = status.keys().stream()
+                .filter(one -> one.chainId().equals(key.chainId()))
+                .map(KeyReport::publicKey);
+        return Stream.concat(held, known)
+                .filter(hex -> key.publicKey() == null || hex.equalsIgnoreCase(key.publicKey()))
+                .distinct()
+                .map(hex -> ConsensusAddress.of(ConsensusPublicKey.ofHex(hex)).hex())
+                .toList();
     }
 
     /** A vote that was guessed here may have been signed here. */

@@ -75,6 +75,9 @@ class RelayCommandsTest {
                 .isNotEqualTo(Files.readString(directory.resolve("out/relay/tls/relay.key")));
         assertThat(again.err()).contains("out/relay");
         assertThat(renewed.out()).contains(identity("new").admittingCommand() + " --replace");
+        assertThat(run(0, "cluster relay renew node --ca out/ca --chain-id c-1 --out newer --json")
+                        .out())
+                .contains("\"admit\" : \"" + identity("newer").admittingCommand() + " --replace\"");
     }
 
     @Test

@@ -145,7 +145,9 @@ class AdmittedRelayTest {
 
     /** Each member learns of an admission in its own time. One that still refuses the relay is a warning. */
     private void awaitAdmission() {
-        soon().until(this::state, now -> now.notReady() == null && now.warnings().isEmpty());
+        soon().until(
+                        this::state,
+                        now -> now.notReady() == null && now.warnings().isEmpty());
     }
 
     private void awaitRefusalByAll(String why) {
@@ -208,7 +210,7 @@ class AdmittedRelayTest {
         scene.edit(text -> text.replace(limited, ""));
         scene.works("chain adopt" + on("a"));
 
-        assertThat(scene.works(set + " --relay node"))
+        assertThat(scene.works(set + " --relay node --no-relay-rpc"))
                 .contains("node" + node.substring(node.lastIndexOf(':')))
                 .doesNotContain("does not name it");
         assertThat(scene.works(set + " --no-relay")).contains("Relay node has a link for this chain");
@@ -255,14 +257,15 @@ class AdmittedRelayTest {
                 key,
                 null,
                 List.of(),
-                List.of(new RelayNode(name, port)),
+                List.of(new RelayNode(name, port, RelayNode.NO_RPC)),
                 List.of(),
                 null,
                 false,
                 false,
                 false,
                 false,
-                false, null);
+                false,
+                null);
     }
 
     private void enrol(String chainId) {

@@ -93,6 +93,15 @@ class HaltedChainCommandsTest {
         assertThat(run(22, "state raise --height 500 --chain-waits")).contains("RK-2501");
     }
 
+    /** A member that is behind does not see an enrolment, while the leader would raise the mark. */
+    @Test
+    void chainWaitsIsCheckedAlsoIfThisMembersLedgerLacksTheKey() {
+        node.hasVote(address, 501, 0, Step.PREVOTE);
+
+        assertThat(run(22, "state raise --height 500 --chain-waits --rpc " + node.uri()))
+                .contains("RK-2516", "has a vote of " + address);
+    }
+
     @Test
     void chainWaitsIsRefusedIfRpcContradictsIt() {
         run(0, "state init --height 20");

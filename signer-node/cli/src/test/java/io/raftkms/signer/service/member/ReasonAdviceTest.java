@@ -69,6 +69,8 @@ class ReasonAdviceTest {
                     KEY_CANNOT_SIGN,
                     LEADER_TOO_OLD,
                     RELAY_REVOKED,
+                    RELAY_PORT_IN_USE,
+                    RELAY_MISCONFIGURED,
                     MEMBERS_UNREACHABLE,
                     BAD_PEER_MESSAGE,
                     NOT_AWAITED,

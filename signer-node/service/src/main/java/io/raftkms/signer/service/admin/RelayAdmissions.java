@@ -59,8 +59,7 @@ public final class RelayAdmissions implements RouteGroup {
 
     private RelaysReport report() {
         return new RelaysReport(
-                member.group().members().stream()
-                        .filter(one -> !one.listener() && !one.id().isWitness())
+                member.group().votersWithKeys().stream()
                         .map(one -> HostPort.of(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),

@@ -50,11 +50,26 @@ public record ChainDefinition(
      *
      * @param relay the relay's name
      * @param port where the node listens for its signer, on loopback
+     * @param rpcPort where the relay reads the node's RPC, on loopback, or {@link #NO_RPC}; null becomes {@link #USUAL_RPC}
      */
-    public record RelayNode(String relay, int port) {
+    public record RelayNode(String relay, int port, Integer rpcPort) {
+        public static final int USUAL_RPC = 26_657;
+        public static final int NO_RPC = 0;
+
         public RelayNode {
             RelayDefinition.requireName(relay);
-            require(port >= 1 && port <= 65_535, "a port is between 1 and 65535");
+            rpcPort = rpcPort == null ? Integer.valueOf(USUAL_RPC) : rpcPort;
+            require(port >= 1 && port <= 65_535 && rpcPort >= 0 && rpcPort <= 65_535, "a port is between 1 and 65535");
+        }
+
+        /** With its RPC on the usual port. */
+        public RelayNode(String relay, int port) {
+            this(relay, port, USUAL_RPC);
+        }
+
+        /** {@code NAME:PORT}, with {@code ,rpc=PORT} or {@code ,rpc=off} unless its RPC is on the usual port. */
+        public String text() {
+            return relay + ":" + port + (rpcPort == USUAL_RPC ? "" : ",rpc=" + (rpcPort == NO_RPC ? "off" : rpcPort));
         }
     }
 
@@ -82,7 +97,8 @@ public record ChainDefinition(
         validators = validators.stream().map(ChainDefinition::validator).toList();
         relays = List.copyOf(relays);
         rpc = rpc.stream().map(ChainDefinition::rpc).toList();
-        for (List<?> addresses : List.of(validators, relays, rpc)) {
+        List<String> relayed = relays.stream().map(node -> node.relay() + ":" + node.port()).toList();
+        for (List<?> addresses : List.of(validators, relayed, rpc)) {
             require(
                     addresses.size() <= MOST_ADDRESSES,
                     "a chain has at most " + MOST_ADDRESSES + " addresses of each kind");

@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.signer.service.api.RelayReadReport;
+import io.raftkms.signer.service.api.RelayReadRequest;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AdmitReport;
@@ -213,6 +215,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<AdmitRequest, AdmitReport> ADMIT_RELAY =
             command("/v1/relays/admit", AdmitRequest.class, AdmitReport.class, ForwardedBy.NOBODY);
 
+    /** Changes nothing. */
+    public static final AdminRoute<RelayReadRequest, RelayReadReport> RELAY_READ =
+            command("/v1/relays/read", RelayReadRequest.class, RelayReadReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<RevokeRequest, RevokeReport> REVOKE_RELAY =
             command("/v1/relays/revoke", RevokeRequest.class, RevokeReport.class, ForwardedBy.NOBODY);
 
@@ -263,6 +269,7 @@ public record AdminRoute<Q, R>(
             ACCEPT_LOWERING,
             RELAYS,
             ADMIT_RELAY,
+            RELAY_READ,
             REVOKE_RELAY,
             DRILL_SITE,
             RELOAD);

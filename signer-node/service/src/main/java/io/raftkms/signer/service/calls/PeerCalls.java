@@ -41,7 +41,8 @@ import java.util.concurrent.CompletableFuture;
  * <tr><td>sign<td>a voter with keys<td>{@code LeaderSigning}
  * <tr><td>status<td>a member: one that is in the log, or is expected and was not removed<td>see the next table
  * <tr><td>a relay's sign<td>a relay's certificate<td>{@code RelayedRequests}, which refuses revoked names
- * <tr><td>a relay's status<td>a relay's certificate<td>{@code RelayCalls}, which refuses revoked names
+ * <tr><td>a relay's status<td>a relay's certificate<td>{@code RelayCalls}, which refuses revoked names; the calls of {@code
+ *     RelayMessages} by {@code RelayQuestions}
  * </table>
  *
  * <p>The method status carries the calls below. {@link PeerDispatcher} tells them apart by their markers, and checks the

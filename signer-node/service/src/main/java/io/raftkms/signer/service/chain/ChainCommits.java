@@ -5,7 +5,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.service.chain.CommitWatch.CommitCounts;
 import io.raftkms.signer.service.chain.HaltWatch.Progress;
@@ -59,7 +58,7 @@ final class ChainCommits {
     private static final Logger LOG = LoggerFactory.getLogger(ChainCommits.class);
 
     private final String chainId;
-    private final CommitSettings settings;
+    private final RpcSources settings;
     private final LedgerCalls ledger;
     private final CommitCounts counts;
     private final ChainRpc node;
@@ -100,17 +99,17 @@ final class ChainCommits {
     private record Seen(Optional<Tip> tip, Progress progress, Optional<String> trouble, List<KeyObservation> keys) {}
 
     ChainCommits(
-            String chainId,
-            CommitSettings settings,
+            RpcSources settings,
+            ChainRpc node,
             LedgerCalls ledger,
             CommitCounts counts,
             LongSupplier nanoTime,
             Clock clock) {
-        this.chainId = chainId;
+        this.chainId = settings.chainId();
         this.settings = settings;
         this.ledger = ledger;
         this.counts = counts;
-        this.node = new ChainRpc(chainId, settings.addresses());
+        this.node = node;
         this.nanoTime = nanoTime;
         this.clock = clock;
         this.retry = new RetryPause(nanoTime);
@@ -120,7 +119,7 @@ final class ChainCommits {
         counts.show(chainId);
     }
 
-    CommitSettings settings() {
+    RpcSources settings() {
         return settings;
     }
 
@@ -157,7 +156,9 @@ final class ChainCommits {
      */
     void check(boolean leads) throws InterruptedException {
         remember(ledger.applied());
-        if (!leads) {
+        // A prepared chain is read only if an operator has asked for RPC.
+        boolean reads = leads && !(settings.isOptional() && keys.isEmpty());
+        if (!reads) {
             stopReading();
         } else if (retry.isOver()) {
             try {
@@ -168,7 +169,7 @@ final class ChainCommits {
             }
         }
         warnings = describe();
-        seen = leads ? Optional.of(see()) : Optional.empty();
+        seen = reads ? Optional.of(see()) : Optional.empty();
     }
 
     private void stopReading() {
@@ -352,7 +353,9 @@ final class ChainCommits {
         if (retry.failures() >= BLIND_FAILURES) {
             halt.interrupt();
         }
-        if (retry.failures() == TOLD_FAILURES) {
+        if (retry.failures() == TOLD_FAILURES && settings.isOptional()) {
+            LOG.info("{}; trying again", notCompared(failure));
+        } else if (retry.failures() == TOLD_FAILURES) {
             LOG.warn("{}; trying again", notCompared(failure));
         }
     }
@@ -390,6 +393,10 @@ final class ChainCommits {
         alarms.values()
                 .forEach(alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo()));
         keys.values().forEach(key -> key.attendance().warning().ifPresent(text -> lines.add("WARNING: " + text)));
+        if (settings.isOptional()) {
+            // The observation still says why nothing is read.
+            return List.copyOf(lines);
+        }
         searches.values().forEach(older -> older.warning.ifPresent(text -> lines.add("WARNING: " + text)));
         trouble(TOLD_FAILURES).ifPresent(why -> lines.add("WARNING: " + notCompared(why)));
         if (next != NOT_BEGUN

@@ -1,12 +1,11 @@
 package io.raftkms.signer.service.chain;
 
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.service.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.service.metrics.MetricFamily;
 import io.raftkms.signer.service.metrics.MetricFamily.Series;
 import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.rpc.NodeRpc;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -19,18 +18,18 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Compares the commits of each chain that has an {@code rpc} with what the cluster signed: votes can be late or
+ * Compares the commits of each chain that has {@linkplain RpcSources RPC} with what the cluster signed: votes can be late or
  * missing, and a vote that was not signed here reveals a copied key. Signing never waits for any of this.
  */
 public final class CommitWatch {
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final ClusterMember member;
-    private final Supplier<List<ChainSettings>> configured;
+    private final ChainReaders configured;
     private final LongSupplier nanoTime;
     private final Clock clock;
     private final ChainTasks tasks;
@@ -39,19 +38,15 @@ public final class CommitWatch {
     private final Set<String> unwatched = new ConcurrentSkipListSet<>();
     private final Map<String, ChainCommits> chains = new ConcurrentSkipListMap<>();
 
-    /** @param configured chains of this member's configuration; a reload changes them */
-    public CommitWatch(
-            ClusterMember member,
-            Supplier<List<ChainSettings>> configured,
-            SignerMetrics metrics,
-            LongSupplier nanoTime) {
+    /** @param configured where this member's chains are read; a reload changes that */
+    public CommitWatch(ClusterMember member, ChainReaders configured, SignerMetrics metrics, LongSupplier nanoTime) {
         this(member, configured, metrics, nanoTime, Clock.systemUTC(), ChainTasks.threads("commit-reader"));
     }
 
     /** @param readers runs the calls to nodes, which may take seconds */
     CommitWatch(
             ClusterMember member,
-            Supplier<List<ChainSettings>> configured,
+            ChainReaders configured,
             SignerMetrics metrics,
             LongSupplier nanoTime,
             Clock clock,
@@ -76,7 +71,7 @@ public final class CommitWatch {
     }
 
     /**
-     * What RPC shows about each chain that has an {@code rpc}, in the order of the chains; none unless this member leads.
+     * What RPC shows about each chain that is read, in the order of the chains; none unless this member leads.
      * Calls no node, and any thread may ask.
      */
     public List<ChainObservation> observations() {
@@ -89,22 +84,21 @@ public final class CommitWatch {
 
     /** Starts to compare what is new. Called again and again by one thread, which it holds for up to half a second. */
     public void check() {
-        List<ChainSettings> watched = configured.get().stream()
-                .filter(chain -> chain.commits().isPresent())
-                .toList();
-        chains.keySet().retainAll(watched.stream().map(ChainSettings::id).toList());
-        unwatched.retainAll(watched.stream().map(ChainSettings::id).toList());
+        List<RpcSources> watched = configured.all(chain -> true);
+        Set<String> ids = watched.stream().map(RpcSources::chainId).collect(Collectors.toSet());
+        chains.keySet().retainAll(ids);
+        unwatched.retainAll(ids);
         boolean leads = member.leadership().ready();
         Map<String, ChainTasks.Task> checks = new LinkedHashMap<>();
-        for (ChainSettings chain : watched) {
+        for (RpcSources chain : watched) {
             try {
-                ChainCommits commits = commits(chain.id(), chain.commits().orElseThrow());
-                checks.put(chain.id(), () -> commits.check(leads));
-                unwatched.remove(chain.id());
+                ChainCommits commits = commits(chain);
+                checks.put(chain.chainId(), () -> commits.check(leads));
+                unwatched.remove(chain.chainId());
             } catch (RuntimeException e) {
                 // Its message may repeat an address with a credential.
-                chains.remove(chain.id());
-                unwatched.add(chain.id());
+                chains.remove(chain.chainId());
+                unwatched.add(chain.chainId());
             }
         }
         if (leads) {
@@ -115,13 +109,14 @@ public final class CommitWatch {
     }
 
     /** A chain whose settings have changed is read anew. */
-    private ChainCommits commits(String chainId, CommitSettings settings) {
-        ChainCommits known = chains.get(chainId);
+    private ChainCommits commits(RpcSources settings) {
+        ChainCommits known = chains.get(settings.chainId());
         if (known != null && known.settings().equals(settings)) {
             return known;
         }
-        ChainCommits anew = new ChainCommits(chainId, settings, ledger, counts, nanoTime, clock);
-        chains.put(chainId, anew);
+        ChainCommits anew =
+                new ChainCommits(settings, configured.reader(settings, NodeRpc.CALL), ledger, counts, nanoTime, clock);
+        chains.put(settings.chainId(), anew);
         return anew;
     }
 

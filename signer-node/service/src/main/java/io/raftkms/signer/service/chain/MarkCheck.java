@@ -9,9 +9,6 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.signer.config.ChainSettings;
-import io.raftkms.signer.config.ChainSettings.CommitSettings;
-import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,11 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
 /**
  * Reads the commits of a chain before a command lets a key sign there, and refuses the command if the key could then
- * sign again where it has signed already. Only chains with an {@code rpc} are read.
+ * sign again where it has signed already. Only chains with {@linkplain RpcSources RPC} are read.
  *
  * <table>
  * <caption>Refused if the chain has a signature of the key</caption>
@@ -48,17 +44,16 @@ public final class MarkCheck {
     private static final int QUIET_BLOCKS = 3;
 
     private final ClusterMember member;
-    private final Supplier<List<ChainSettings>> configured;
+    private final ChainReaders configured;
     private final Executor reader;
     private final LongSupplier nanoTime;
     private final LedgerCalls ledger;
 
     /**
-     * @param configured chains of this member's configuration; a reload changes them
+     * @param configured where this member's chains are read; a reload changes that
      * @param reader runs the calls to nodes, which may take seconds
      */
-    public MarkCheck(
-            ClusterMember member, Supplier<List<ChainSettings>> configured, Executor reader, LongSupplier nanoTime) {
+    public MarkCheck(ClusterMember member, ChainReaders configured, Executor reader, LongSupplier nanoTime) {
         this.member = member;
         this.configured = configured;
         this.reader = reader;
@@ -68,7 +63,7 @@ public final class MarkCheck {
 
     /** A check that never reads anything, for a member without chains. */
     public static MarkCheck none(ClusterMember member) {
-        return new MarkCheck(member, List::of, Runnable::run, System::nanoTime);
+        return new MarkCheck(member, ChainReaders.of(List::of), Runnable::run, System::nanoTime);
     }
 
     /**
@@ -102,23 +97,17 @@ public final class MarkCheck {
     }
 
     private CompletableFuture<Optional<String>> requireAbove(KeyId key, HeightRoundStep mark) {
-        return settings(key)
-                .map(commits -> CompletableFuture.supplyAsync(() -> check(key, mark, commits), reader))
-                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+        RpcSources sources = configured.sources(key.chainId());
+        return sources.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.supplyAsync(() -> check(key, mark, sources), reader);
     }
 
-    private Optional<CommitSettings> settings(KeyId key) {
-        return configured.get().stream()
-                .filter(chain -> chain.id().equals(key.chainId()))
-                .findFirst()
-                .flatMap(ChainSettings::commits);
-    }
-
-    private Optional<String> check(KeyId key, HeightRoundStep mark, CommitSettings commits) {
+    private Optional<String> check(KeyId key, HeightRoundStep mark, RpcSources sources) {
         try {
             ChainSignatures signatures = new ChainSignatures(key);
-            ChainSignatures.Search found = signatures.search(
-                    new ChainRpc(key.chainId(), commits.addresses(), CALL), resulting(key, mark), LIMIT, nanoTime);
+            ChainSignatures.Search found =
+                    signatures.search(configured.reader(sources, CALL), resulting(key, mark), LIMIT, nanoTime);
             if (found.highest().isPresent()
                     && isBelow(key, mark, found.highest().get())) {
                 throw signatures.refusal(resulting(key, mark), found, next(key, found));

@@ -57,6 +57,7 @@ final class MarkConfirmation {
 
     private final KeyId key;
     private final ChainRpc chain;
+    private final boolean optional;
     private final ChainSignatures signatures;
     private final LedgerCalls ledger;
     private final Clock clock;
@@ -66,6 +67,9 @@ final class MarkConfirmation {
     private Optional<RpcEvidence> first = Optional.empty();
 
     private volatile Run run;
+    /** Whether the last attempt to read the newest block has failed. */
+    private volatile boolean unreadable;
+
     private volatile Optional<NodeStatus> newest = Optional.empty();
     private volatile Progress progress = Progress.waiting("the chain has not been read yet");
 
@@ -120,10 +124,21 @@ final class MarkConfirmation {
         }
     }
 
-    /** @param since what awaits a confirmation now, as {@link KeyState#awaitsConfirmation} says */
-    MarkConfirmation(KeyId key, long since, ChainRpc chain, LedgerCalls ledger, Clock clock, LongSupplier nanoTime) {
+    /**
+     * @param since what awaits a confirmation now, as {@link KeyState#awaitsConfirmation} says
+     * @param optional as {@link RpcSources#isOptional}
+     */
+    MarkConfirmation(
+            KeyId key,
+            long since,
+            ChainRpc chain,
+            boolean optional,
+            LedgerCalls ledger,
+            Clock clock,
+            LongSupplier nanoTime) {
         this.key = key;
         this.chain = chain;
+        this.optional = optional;
         this.signatures = new ChainSignatures(key);
         this.ledger = ledger;
         this.clock = clock;
@@ -133,6 +148,11 @@ final class MarkConfirmation {
 
     Progress progress() {
         return progress;
+    }
+
+    /** Whether nobody has asked for RPC, and there is none at present. The node then waits for nothing. */
+    boolean isWithoutRpc() {
+        return optional && unreadable;
     }
 
     /**
@@ -146,7 +166,7 @@ final class MarkConfirmation {
         Run now = run;
         return state.awaitsConfirmation().equals(Optional.of(now.since))
                 && !now.suspect
-                && (now.compared || now.isLate());
+                && (now.compared || now.isLate() || isWithoutRpc());
     }
 
     private boolean isFarAboveChain(long height) {
@@ -166,7 +186,7 @@ final class MarkConfirmation {
             run = new Run(since);
         }
         try {
-            NodeStatus block = chain.current();
+            NodeStatus block = current();
             newest = Optional.of(block);
             if (run.judged.equals(OptionalLong.of(block.height()))) {
                 return false;
@@ -186,6 +206,17 @@ final class MarkConfirmation {
             }
             progress = failed;
             return false;
+        }
+    }
+
+    private NodeStatus current() throws IOException, InterruptedException {
+        try {
+            NodeStatus block = chain.current();
+            unreadable = false;
+            return block;
+        } catch (IOException e) {
+            unreadable = true;
+            throw e;
         }
     }
 

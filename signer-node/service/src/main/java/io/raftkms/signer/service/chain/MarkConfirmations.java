@@ -9,7 +9,6 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.Step;
-import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.chain.MarkConfirmation.Progress;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import java.net.URI;
@@ -25,7 +24,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +46,7 @@ public final class MarkConfirmations {
     private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmations.class);
 
     private final ClusterMember member;
-    private final Supplier<List<ChainSettings>> configured;
+    private final ChainReaders configured;
     private final Executor readers;
     private final Clock clock;
     private final LongSupplier nanoTime;
@@ -58,26 +56,22 @@ public final class MarkConfirmations {
 
     /**
      * @param given the addresses that an operator gave
-     * @param addresses these, and those of the configuration
+     * @param sources these, and those of the configuration
      * @param term the Raft term in which this member leads
      */
     private record Reading(
             MarkConfirmation confirmation,
             List<URI> given,
-            List<URI> addresses,
+            RpcSources sources,
             long term,
             CompletableFuture<Void> ended) {}
 
     /**
-     * @param configured chains of this member's configuration; a reload changes them
+     * @param configured where this member's chains are read; a reload changes that
      * @param readers gives each key a thread for as long as its chain is read, and interrupts it at the end
      */
     public MarkConfirmations(
-            ClusterMember member,
-            Supplier<List<ChainSettings>> configured,
-            Executor readers,
-            Clock clock,
-            LongSupplier nanoTime) {
+            ClusterMember member, ChainReaders configured, Executor readers, Clock clock, LongSupplier nanoTime) {
         this.member = member;
         this.configured = configured;
         this.readers = readers;
@@ -118,6 +112,7 @@ public final class MarkConfirmations {
     /** Lines for the status, each with its severity; none if nothing is wrong. */
     public List<String> warnings() {
         Stream<String> blocked = readings.entrySet().stream()
+                .filter(entry -> !entry.getValue().confirmation().isWithoutRpc() || needsRpc(entry.getKey()))
                 .flatMap(entry -> Stream.of(entry.getValue().confirmation().progress())
                         .filter(progress -> progress.kind() == Progress.Kind.BLOCKED)
                         .map(progress -> "WARNING: chain " + entry.getKey().chainId()
@@ -125,6 +120,10 @@ public final class MarkConfirmations {
         Stream<String> copied =
                 alarms.values().stream().map(alarm -> "ALARM: " + alarm + ". " + MessageCode.COPIED_KEY.toDo());
         return Stream.concat(copied, blocked).toList();
+    }
+
+    private boolean needsRpc(KeyId key) {
+        return member.ledger().key(key).filter(KeyState::lacksStateFile).isPresent();
     }
 
     /**
@@ -173,18 +172,17 @@ public final class MarkConfirmations {
         long term = member.leadership().term();
         Optional<Reading> running = Optional.ofNullable(readings.get(key)).filter(one -> one.term() == term);
         List<URI> given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
-        List<URI> addresses =
-                Stream.concat(given.stream(), configuredAddresses(key)).toList();
-        if (running.filter(one -> one.addresses().equals(addresses)).isPresent()) {
+        RpcSources sources = configured.sources(key.chainId()).with(given);
+        if (running.filter(one -> one.sources().equals(sources)).isPresent()) {
             return running;
         }
-        if (addresses.isEmpty()) {
+        if (sources.isEmpty()) {
             readings.remove(key);
             return Optional.empty();
         }
         ChainRpc chain;
         try {
-            chain = new ChainRpc(key.chainId(), addresses, CALL);
+            chain = configured.reader(sources, CALL);
         } catch (IllegalArgumentException unusable) {
             if (!more.isEmpty()) {
                 throw unusable;
@@ -193,8 +191,9 @@ public final class MarkConfirmations {
             readings.remove(key);
             return Optional.empty();
         }
-        MarkConfirmation confirmation = new MarkConfirmation(key, since.get(), chain, ledger, clock, nanoTime);
-        Reading reading = new Reading(confirmation, given, addresses, term, new CompletableFuture<>());
+        MarkConfirmation confirmation =
+                new MarkConfirmation(key, since.get(), chain, sources.isOptional(), ledger, clock, nanoTime);
+        Reading reading = new Reading(confirmation, given, sources, term, new CompletableFuture<>());
         readings.put(key, reading);
         try {
             readers.execute(() -> read(key, reading));
@@ -202,13 +201,6 @@ public final class MarkConfirmations {
             LOG.debug("chain {} is not read: the member is stopping", key.chainId());
         }
         return Optional.of(reading);
-    }
-
-    private Stream<URI> configuredAddresses(KeyId key) {
-        return configured.get().stream()
-                .filter(chain -> chain.id().equals(key.chainId()))
-                .flatMap(chain -> chain.commits().stream())
-                .flatMap(commits -> commits.addresses().stream());
     }
 
     /** What awaits a confirmation; empty also if this member may not confirm it now. */

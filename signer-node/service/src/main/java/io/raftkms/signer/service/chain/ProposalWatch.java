@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  * On the leader, listens to the nodes of those chains whose votes are guessed. A node that has received a proposal will
  * ask for a prevote for it as soon as its application has accepted the block. A connection that breaks is opened again,
  * at the chain's next address, and costs nothing but the head start. After all addresses have failed, there is a pause.
+ *
+ * <p>Only {@code rpc} addresses are used. A relay passes on answers to questions, but no events.
  */
 public final class ProposalWatch {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalWatch.class);

@@ -4,10 +4,10 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.NodeRpc;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import io.raftkms.signer.signing.leader.VotingPower;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class VotingShare implements VotingPower {
     private static final long INTERVAL_NANOS = Duration.ofMinutes(10).toNanos();
     private static final Logger LOG = LoggerFactory.getLogger(VotingShare.class);
 
-    private final Supplier<List<ChainSettings>> configured;
+    private final ChainReaders configured;
     private final Supplier<List<KeyId>> keys;
     private final LongSupplier nanoTime;
     private final Map<String, Share> shares = new ConcurrentSkipListMap<>();
@@ -41,36 +41,32 @@ public final class VotingShare implements VotingPower {
     private final ChainTasks tasks;
 
     /** Made anew when {@code rpc} changes, so that a corrected address is asked at once. */
-    private record Source(List<URI> addresses, ChainRpc rpc, RetryPause retry) {}
+    private record Source(RpcSources addresses, ChainRpc rpc, RetryPause retry) {}
 
     private record Share(Source source, double part, boolean isThird, long readNanos) {}
 
-    /** @param configured chains of this member's configuration; a reload changes them */
-    public VotingShare(Supplier<List<ChainSettings>> configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime) {
+    /** @param configured where this member's chains are read; a reload changes that */
+    public VotingShare(ChainReaders configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime) {
         this(configured, keys, nanoTime, ChainTasks.threads("share-reader"));
     }
 
     /** @param readers runs the calls to nodes, which may take seconds */
-    VotingShare(
-            Supplier<List<ChainSettings>> configured,
-            Supplier<List<KeyId>> keys,
-            LongSupplier nanoTime,
-            Executor readers) {
+    VotingShare(ChainReaders configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime, Executor readers) {
         this.tasks = new ChainTasks("the reading of the voting power", readers);
         this.configured = configured;
         this.keys = keys;
         this.nanoTime = nanoTime;
     }
 
-    /** False while it is not known, on a chain with {@code rpc}. */
+    /** False while it is not known, on a chain whose RPC is not {@linkplain RpcSources#isOptional optional}. */
     @Override
     public boolean allowsGuesses(String chainId) {
         Share share = shares.get(chainId);
-        return share == null
-                ? configured.get().stream()
-                        .anyMatch(chain ->
-                                chain.id().equals(chainId) && chain.commits().isEmpty())
-                : !share.isThird();
+        if (share != null) {
+            return !share.isThird();
+        }
+        RpcSources rpc = configured.sources(chainId);
+        return configured.isConfigured(chainId) && (rpc.isEmpty() || rpc.isOptional());
     }
 
     /**
@@ -78,10 +74,8 @@ public final class VotingShare implements VotingPower {
      * again by one thread, which it holds for up to half a second.
      */
     public void check() {
-        Map<String, List<URI>> guessed = new HashMap<>();
-        configured.get().stream()
-                .filter(ChainSettings::guessVotes)
-                .forEach(chain -> chain.commits().ifPresent(commits -> guessed.put(chain.id(), commits.addresses())));
+        Map<String, RpcSources> guessed = new HashMap<>();
+        configured.all(ChainSettings::guessVotes).forEach(chain -> guessed.put(chain.chainId(), chain));
         shares.keySet().retainAll(guessed.keySet());
         troubles.keySet().retainAll(guessed.keySet());
         sources.entrySet().removeIf(one -> !one.getValue().addresses().equals(guessed.get(one.getKey())));
@@ -89,7 +83,9 @@ public final class VotingShare implements VotingPower {
         Map<String, ChainTasks.Task> due = new HashMap<>();
         guessed.forEach((chain, addresses) -> {
             Source source = sources.computeIfAbsent(
-                    chain, added -> new Source(addresses, new ChainRpc(chain, addresses), new RetryPause(nanoTime)));
+                    chain,
+                    added -> new Source(
+                            addresses, configured.reader(addresses, NodeRpc.CALL), new RetryPause(nanoTime)));
             Share known = shares.get(chain);
             if (known == null
                     || !known.source.equals(source)
@@ -121,7 +117,9 @@ public final class VotingShare implements VotingPower {
             retry.reset();
         } catch (IOException e) {
             retry.failed();
-            if (!shares.containsKey(chain)) {
+            if (source.addresses().isOptional()) {
+                troubles.remove(chain);
+            } else if (!shares.containsKey(chain)) {
                 String trouble = "chain " + chain
                         + ": no votes are guessed until rpc tells this validator's voting power: " + e.getMessage();
                 if (troubles.put(chain, trouble) == null) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.admin.RelayReads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.config.Configuration;
@@ -79,7 +80,7 @@ final class AdminSide {
                 view,
                 keys::ids,
                 () -> FirstMarks.of(startup.configuration().home()),
-                new MarkCheck(member, keys::chains, links.blocking(), System::nanoTime));
+                new MarkCheck(member, signing.readers(), links.blocking(), System::nanoTime));
         ExportSignatures signatures =
                 new ExportSignatures(keys, startup.configuration().tls(), startup.random());
         FileChains fileChains = new FileChains(member, startup.configuration().file(), links.blocking());
@@ -108,6 +109,7 @@ final class AdminSide {
                 keyPush,
                 new RelayAdmissions(
                         member, member.certificates(), cluster.definitions(), links.revoked(), links.blocking()),
+                new RelayReads(cluster.peers().questions()),
                 new UpgradeCommands(member, commands, KnownVersions.newest()),
                 new DefinitionCommands(member, cluster.definitions(), links.blocking()),
                 fileChains,

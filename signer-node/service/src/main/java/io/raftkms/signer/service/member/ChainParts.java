@@ -15,7 +15,7 @@ record ChainParts(
         ProposalListener expect = (key, proposal) ->
                 signing.guesses().expectPrevote(key, proposal.height(), proposal.round(), proposal.blockId());
         return new ChainParts(
-                new CommitWatch(cluster.member(), keys::chains, startup.metrics(), System::nanoTime),
+                new CommitWatch(cluster.member(), signing.readers(), startup.metrics(), System::nanoTime),
                 new ProposalWatch(cluster.member(), keys::chains, keys::ids, expect),
                 signing.votingShare(),
                 signing.confirmations());

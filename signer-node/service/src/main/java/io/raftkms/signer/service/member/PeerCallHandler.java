@@ -9,6 +9,8 @@ import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.calls.Nothing;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.rpc.RelayMessages;
+import io.raftkms.signer.service.rpc.RelayQuestions;
 import io.raftkms.signer.service.status.AnswersView;
 import io.raftkms.signer.service.status.ClusterView;
 import io.raftkms.signer.signing.leader.LeaderSigning;
@@ -17,6 +19,7 @@ import io.raftkms.signer.signing.peer.PeerDispatcher;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -42,6 +45,12 @@ final class PeerCallHandler implements PeerHandler {
     private final Map<String, Long> told = new ConcurrentHashMap<>();
     private final CompletableFuture<Served> served = new CompletableFuture<>();
     private final CompletableFuture<PeerDispatcher> dispatcher = new CompletableFuture<>();
+    private final RelayQuestions questions = new RelayQuestions(System::nanoTime);
+
+    /** The way to the nodes behind relays. */
+    RelayQuestions questions() {
+        return questions;
+    }
 
     void serve(Served services) {
         served.complete(services);
@@ -99,6 +108,13 @@ final class PeerCallHandler implements PeerHandler {
 
     @Override
     public CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
+        if (RelayMessages.isCall(request)) {
+            // Not through thenCompose, so that the end of the connection cancels a fetch.
+            return Optional.ofNullable(served.getNow(null))
+                    .flatMap(there -> there.relays().asReader(relay.identity()))
+                    .map(reader -> questions.answer(reader, request))
+                    .orElseGet(() -> CompletableFuture.completedFuture(new byte[0]));
+        }
         return served.thenApply(there -> AdminJson.bytes(there.relays().answer(relay, request)));
     }
 

@@ -17,6 +17,7 @@ import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.service.report.ToRelay;
+import io.raftkms.signer.service.rpc.RelayQuestions;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,6 +85,16 @@ final class RelayCalls {
         return grants.isAdmitted(relay);
     }
 
+    /** The relay as a reader of its nodes' RPC; empty if it may not ask for anything. */
+    Optional<RelayQuestions.Caller> asReader(RelayIdentity relay) {
+        return grants.whyBarred(relay).isPresent()
+                ? Optional.empty()
+                : Optional.of(new RelayQuestions.Caller(
+                        relay.name(),
+                        relay.fingerprint(),
+                        chain -> grants.whyBarred(relay).isEmpty() && grants.mayAsk(relay, chain)));
+    }
+
     ToRelay answer(RelayCaller caller, byte[] report) {
         RelayIdentity relay = caller.identity();
         String self = member.self().name();
@@ -115,8 +126,7 @@ final class RelayCalls {
                 leadership.leader().isPresent() && member.sinceLeaderHeard().compareTo(leaderless) < 0,
                 mayLead.getAsBoolean(),
                 group.index(),
-                group.members().stream()
-                        .filter(one -> !one.listener() && !one.id().isWitness())
+                group.votersWithKeys().stream()
                         .map(one -> HostPort.of(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
@@ -124,7 +134,10 @@ final class RelayCalls {
                         .filter(key -> served.contains(key.chainId()))
                         .map(key -> RelayKey.of(key, ledger.key(key)))
                         .toList(),
-                caughtUp ? chains : null);
+                caughtUp ? chains : null,
+                // An admitted relay is ready before its first chain, which a command may read at once.
+                grants.isAdmitted(relay)
+                        || chains.stream().anyMatch(chain -> !chain.rpcPorts().isEmpty()));
     }
 
     /** Until the ledger is complete again, this member's records from before its start say which keys are enrolled. */

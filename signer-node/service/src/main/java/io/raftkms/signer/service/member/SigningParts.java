@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.service.PeriodicCheck;
@@ -35,6 +36,7 @@ record SigningParts(
         SuspectRequests suspects,
         Optional<SignedHeightsFile> signedHeightsFile,
         SignedHeightsRecord signedHeights,
+        ChainReaders readers,
         VotingShare votingShare,
         MarkConfirmations confirmations,
         Guesses guesses,
@@ -48,11 +50,15 @@ record SigningParts(
         Optional<SignedHeightsFile> file = recordSignedHeights(startup, cluster);
         SignedHeightsRecord signedHeights = file.isPresent() ? file.get() : SignedHeightsRecord.NONE;
         GuessFile signedGuesses = startup.open().add(new GuessFile(cluster.data()));
-        VotingShare votingShare = new VotingShare(keys::chains, keys::ids, System::nanoTime);
+        ChainReaders readers = new ChainReaders(
+                keys::chains,
+                id -> Optional.ofNullable(keys.current().definitions().get(id)),
+                cluster.peers().questions());
+        VotingShare votingShare = new VotingShare(readers, keys::ids, System::nanoTime);
         ExecutorService chainReaders =
                 startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("mark-confirmation")));
         MarkConfirmations confirmations =
-                new MarkConfirmations(member, keys::chains, chainReaders, startup.clock(), System::nanoTime);
+                new MarkConfirmations(member, readers, chainReaders, startup.clock(), System::nanoTime);
         SigningConditions conditions = new SigningConditions(keys, votingShare, signedHeights, confirmations::counts);
 
         // The way of a request, from its end to its beginning.
@@ -90,6 +96,7 @@ record SigningParts(
                 suspects,
                 file,
                 signedHeights,
+                readers,
                 votingShare,
                 confirmations,
                 guesses,

@@ -92,6 +92,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
     private Consumer<List<RelayChain>> chainsChanged;
+    private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
+    private Set<SocketAddressText> asking = Set.of();
     private List<RelayChain> chains = List.of();
     private List<ValidatorSettings> validators = List.of();
     private List<SocketAddressText> voters;
@@ -134,6 +136,11 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         report = own;
         keysChanged = onKeyChange;
         connect();
+    }
+
+    /** @param listener is called with the members that have questions for the nodes' RPC; must return at once */
+    synchronized void onAskingChange(Consumer<Set<SocketAddressText>> listener) {
+        askingChanged = listener;
     }
 
     /** Sets the nodes for which keys are learnt. A node that is gone, or names another key, loses its key. */
@@ -209,7 +216,23 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
             learnMembers();
             learnChains();
         }
+        if (failure == null) {
+            // One late answer must not end the reads that are under way.
+            contact.asksRpc = said.asksRpc();
+            learnWhoAsks();
+        }
         askAfter(contact, failure == null && (said.hearsLeader() || trouble.isPresent()) ? PAUSE : SHORT_PAUSE);
+    }
+
+    private void learnWhoAsks() {
+        Set<SocketAddressText> now = contacts.values().stream()
+                .filter(contact -> contact.asksRpc)
+                .map(contact -> contact.address)
+                .collect(Collectors.toUnmodifiableSet());
+        if (!now.equals(asking)) {
+            asking = now;
+            askingChanged.accept(now);
+        }
     }
 
     /** The members that answer, the leader first, then by their round trip. */
@@ -336,7 +359,11 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
     @Override
     public synchronized List<ConsensusPublicKey> definedKeys(String chainId) {
-        return chains.stream().filter(chain -> chain.id().equals(chainId)).findFirst().map(RelayChain::keys).orElse(List.of());
+        return chains.stream()
+                .filter(chain -> chain.id().equals(chainId))
+                .findFirst()
+                .map(RelayChain::keys)
+                .orElse(List.of());
     }
 
     /** Asks all members now, and that member for no signature first until it has answered. */
@@ -429,6 +456,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         private Optional<String> trouble = Optional.empty();
         private Map<String, List<RelayKey>> keys = Map.of();
         private boolean overtaken;
+        private boolean asksRpc;
         private Future<?> next;
 
         Contact(SocketAddressText address, RelayChannel channel) {

@@ -98,7 +98,7 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
             if (owner.equals(node.chainId())) {
                 nodes.add(node);
             } else {
-                unserved.put(node.chainId(), because(node.address() + " belongs to the node of chain " + owner));
+                unserved.put(node.chainId(), ReasonCode.RELAY_PORT_IN_USE.because(node.address(), owner));
             }
         }
         return new RelayNodes(nodes, unserved, Problem.failures(configuration.file(), configuration.mistakes()));
@@ -153,7 +153,12 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
     }
 
     static Reason because(String sentence) {
-        return ReasonCode.UNKNOWN.because(sentence);
+        return ReasonCode.RELAY_MISCONFIGURED.because(sentence);
+    }
+
+    /** Whether one of the nodes listens for its signer on this loopback port. */
+    boolean dials(int port) {
+        return nodes.stream().anyMatch(node -> loopbackPort(node).equals(Optional.of(port)));
     }
 
     /** One sentence for each mistake, and for each chain that is not served. */

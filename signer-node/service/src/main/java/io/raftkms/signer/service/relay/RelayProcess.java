@@ -29,6 +29,7 @@ import io.raftkms.signer.service.relay.KnownMembers.SavedMembers;
 import io.raftkms.signer.service.report.FromRelay;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.RelayChain;
+import io.raftkms.signer.service.rpc.LoopbackRpc;
 import io.raftkms.signer.signing.keys.IdentityKeyFile;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
@@ -89,6 +90,8 @@ public final class RelayProcess implements AutoCloseable {
     private final KnownMembers members;
     private final ValidatorLinks links;
     private final RelayLinks nodes;
+    private final NodeReads reads;
+    private final MemberQuestions questions;
     private final RelayReadiness readiness;
     private final AlwaysThere watch = new AlwaysThere();
     private Optional<Vertx> http = Optional.empty();
@@ -179,6 +182,16 @@ public final class RelayProcess implements AutoCloseable {
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
         nodes = new RelayLinks(configuration, chainsAtStart, tls.identity(), identityKeys, links, this::serve);
         readiness = new RelayReadiness(nodes::plan, members, links::status);
+        reads = new NodeReads(
+                asked -> LoopbackRpc.read(asked.chainId(), asked.port(), asked.question()),
+                port -> nodes.plan().dials(port),
+                NodeReads.LEARNING);
+        ScheduledExecutorService reading = DaemonThreads.timer("relay-rpc");
+        questions = new MemberQuestions(
+                reads,
+                address -> RelayChannel.open(new HostPort(address.host(), address.port()), tls, reading, reading),
+                reading,
+                random::nextLong);
     }
 
     /** A chain that has no node here any more leaves the metrics. */
@@ -193,15 +206,20 @@ public final class RelayProcess implements AutoCloseable {
 
     private void connect(String version, int process) {
         requireSomethingToServe(nodes.start());
+        reads.follow(chainsAtStart);
+        members.onAskingChange(questions::fetchFrom);
         members.start(
                 () -> new FromRelay(
                         version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process),
                 watch::keysChanged,
                 chainsAtStart,
-                chains -> files.execute(() -> {
-                    nodes.follow(chains);
-                    SavedChains.of(configuration).write(chains);
-                }));
+                chains -> {
+                    reads.follow(chains);
+                    files.execute(() -> {
+                        nodes.follow(chains);
+                        SavedChains.of(configuration).write(chains);
+                    });
+                });
     }
 
     /** A relay that follows the cluster may get its first chain at any time. Any other would run for nothing. */
@@ -344,6 +362,7 @@ public final class RelayProcess implements AutoCloseable {
     public void close() {
         links.close();
         members.close();
+        questions.close();
         admin.ifPresent(AdminServer::close);
         http.ifPresent(Vertx::close);
         timer.shutdownNow();

@@ -122,7 +122,11 @@ final class NodeTroubles {
                         : "see in the node's /status whether it is catching_up, whether the chain is halted, and whether"
                                 + " the validator is jailed; "
                                 + (chain.isDefined()
-                                        ? "with rpc, the status tells these apart: "
+                                        ? chain.observed()
+                                                        .map(seen -> seen.trouble())
+                                                        .map(why -> "RPC cannot be read (" + why + "); ")
+                                                        .orElse("")
+                                                + "with rpc, the status tells these apart: "
                                                 + DefinedChain.command(
                                                         "set", chain.id(), ConfigurationPaths.ofSelf(report))
                                                 + " --rpc URL"

@@ -2,6 +2,8 @@ package io.raftkms.signer.service.report;
 
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.chain.RpcSources;
+import io.raftkms.signer.service.rpc.RelayPort;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -14,17 +16,41 @@ import java.util.stream.Stream;
  * @param maxHeight the last height that is signed; null for no limit
  * @param active false while the chain is prepared or removed: the relay then dials none of its nodes
  * @param nextKey the key of a pending rotation in lower-case hex; null if there is none
+ * @param rpcPorts where the relay may read the RPC of its nodes, also while the chain is prepared; empty from an older
+ *     release
  */
-public record RelayChain(String id, String publicKey, List<Integer> ports, Long maxHeight, boolean active, String nextKey) {
+public record RelayChain(
+        String id,
+        String publicKey,
+        List<Integer> ports,
+        Long maxHeight,
+        boolean active,
+        String nextKey,
+        List<Integer> rpcPorts) {
     private static final int MOST_CHAINS = 4096;
     private static final int MOST_PORTS = 8;
+
+    public RelayChain {
+        rpcPorts = rpcPorts == null ? List.of() : rpcPorts;
+    }
 
     public static RelayChain of(ChainDefinition chain, String relay, boolean active) {
         List<Integer> ports = chain.relays().stream()
                 .filter(node -> node.relay().equals(relay))
                 .map(ChainDefinition.RelayNode::port)
                 .toList();
-        return new RelayChain(chain.id(), chain.publicKey(), ports, chain.maxHeight(), active, chain.next() == null ? null : chain.next().publicKey());
+        List<Integer> rpcPorts = RpcSources.of(chain).relays().stream()
+                .filter(node -> node.relay().equals(relay))
+                .map(RelayPort::port)
+                .toList();
+        return new RelayChain(
+                chain.id(),
+                chain.publicKey(),
+                ports,
+                chain.maxHeight(),
+                active,
+                chain.next() == null ? null : chain.next().publicKey(),
+                rpcPorts);
     }
 
     /** @throws IllegalArgumentException if the list is too long, or a chain in it is not well-formed */
@@ -37,16 +63,23 @@ public record RelayChain(String id, String publicKey, List<Integer> ports, Long 
 
     /** The chain's key, followed by that of a pending rotation. */
     public List<ConsensusPublicKey> keys() {
-        return Stream.concat(Stream.of(publicKey), Stream.ofNullable(nextKey)).map(ConsensusPublicKey::ofHex).toList();
+        return Stream.concat(Stream.of(publicKey), Stream.ofNullable(nextKey))
+                .map(ConsensusPublicKey::ofHex)
+                .toList();
     }
 
     private boolean wellFormed() {
         return id != null
                 && id.matches("[A-Za-z0-9_.-]{1,50}")
                 && publicKey != null
-                && ports != null
-                && ports.size() <= MOST_PORTS
-                && ports.stream().allMatch(port -> port != null && port >= 1 && port <= 65_535)
+                && arePorts(ports)
+                && arePorts(rpcPorts)
                 && (maxHeight == null || maxHeight >= 1);
+    }
+
+    private static boolean arePorts(List<Integer> ports) {
+        return ports != null
+                && ports.size() <= MOST_PORTS
+                && ports.stream().allMatch(port -> port != null && port >= 1 && port <= 65_535);
     }
 }

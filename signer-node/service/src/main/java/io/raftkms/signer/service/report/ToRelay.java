@@ -16,6 +16,7 @@ import java.util.List;
  * @param keys those that the member has on the relay's chains, and may show to a validator node
  * @param chains the defined chains that the relay has to follow; null from an older release, and from a member that is
  *     starting
+ * @param asksRpc whether the relay is to fetch the member's questions for its nodes; false from an older release
  */
 public record ToRelay(
         String member,
@@ -26,10 +27,11 @@ public record ToRelay(
         long membership,
         List<String> voters,
         List<RelayKey> keys,
-        List<RelayChain> chains) {
+        List<RelayChain> chains,
+        boolean asksRpc) {
 
     public static ToRelay refusing(String member, String why) {
-        return new ToRelay(member, why, false, false, false, -1, List.of(), List.of(), null);
+        return new ToRelay(member, why, false, false, false, -1, List.of(), List.of(), null, false);
     }
 
     /** @throws IllegalArgumentException if the bytes are no such answer */

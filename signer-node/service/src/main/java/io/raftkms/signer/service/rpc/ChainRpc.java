@@ -43,14 +43,29 @@ public final class ChainRpc {
      * @throws IllegalArgumentException if there is no address, or one that is not an HTTP address
      */
     public ChainRpc(String chainId, List<URI> addresses, Duration limit) {
-        if (addresses.isEmpty()) {
+        this(
+                addresses.stream()
+                        .distinct()
+                        .map(address -> new NodeRpc(address, limit))
+                        .toList(),
+                chainId);
+    }
+
+    /**
+     * A reader of these nodes, which prefers them in this order at first.
+     *
+     * @throws IllegalArgumentException if there is none
+     */
+    public static ChainRpc of(String chainId, List<NodeRpc> nodes) {
+        return new ChainRpc(nodes, chainId);
+    }
+
+    private ChainRpc(List<NodeRpc> nodes, String chainId) {
+        if (nodes.isEmpty()) {
             throw new IllegalArgumentException("chain " + chainId + " has no RPC address");
         }
         this.chainId = chainId;
-        this.addresses = addresses.stream()
-                .distinct()
-                .map(address -> new Address(new NodeRpc(address, limit)))
-                .toList();
+        this.addresses = nodes.stream().map(Address::new).toList();
         this.preferred = this.addresses.get(0);
     }
 
@@ -116,6 +131,16 @@ public final class ChainRpc {
             throw new IOException("node " + preferred.node + ": the chain has no block yet");
         }
         return validators(commit(newest));
+    }
+
+    /**
+     * The validators of the height that a node signs next, from the first node that answers. A node answers this also while
+     * it waits for its signer.
+     *
+     * <p>Unlike every other read, this one is not checked: the answer names no chain, and no commit of its height exists yet.
+     */
+    public ValidatorSet nextValidators() throws IOException, InterruptedException {
+        return fromAny(NodeRpc::nextValidators);
     }
 
     /** The validators that could sign a commit of this chain. */

@@ -70,11 +70,16 @@ record NodeAnswer(JsonNode result) {
         return PrintableText.quote(text, MAX_REASON_CHARS);
     }
 
+    /** The chain that an answer to {@code /status} names; empty if it names none. */
+    String network() {
+        return result.path("node_info").path("network").asText();
+    }
+
     /** @throws IOException also if the node is on another chain */
     NodeStatus status(String chainId) throws IOException {
         JsonNode sync = result.path("sync_info");
         long height = height(sync, "latest_block_height");
-        requireChain(chainId, result.path("node_info").path("network"));
+        requireChain(chainId, network());
         return new NodeStatus(
                 height,
                 time(sync, "latest_block_time"),
@@ -89,7 +94,7 @@ record NodeAnswer(JsonNode result) {
         if (height(commit, "height") != height || !commit.path("signatures").isArray()) {
             throw new IOException("the answer is not the commit of height " + height);
         }
-        requireChain(chainId, header.path("chain_id"));
+        requireChain(chainId, header.path("chain_id").asText());
         Map<String, Optional<Precommit>> precommits = new HashMap<>();
         for (JsonNode one : commit.path("signatures")) {
             if (one.path("block_id_flag").asInt() != ABSENT) {
@@ -115,6 +120,11 @@ record NodeAnswer(JsonNode result) {
             powers.put(address(one.path("address")), height(one, "voting_power"));
         }
         return height(result, "total");
+    }
+
+    /** The height of an answer to {@code /validators}. */
+    long validatorsHeight() throws IOException {
+        return height(result, "block_height");
     }
 
     ConsensusState consensusState() throws IOException {
@@ -150,12 +160,12 @@ record NodeAnswer(JsonNode result) {
         }
     }
 
-    private static void requireChain(String chainId, JsonNode named) throws IOException {
-        if (named.asText().isEmpty()) {
+    private static void requireChain(String chainId, String named) throws IOException {
+        if (named.isEmpty()) {
             throw new IOException("the answer names no chain");
         }
-        if (!named.asText().equals(chainId)) {
-            throw new IOException("the node is on chain " + PrintableText.quote(named.asText()) + ", not " + chainId);
+        if (!named.equals(chainId)) {
+            throw new IOException("the node is on chain " + PrintableText.quote(named) + ", not " + chainId);
         }
     }
 

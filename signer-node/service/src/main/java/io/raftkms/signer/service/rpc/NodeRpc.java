@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -13,9 +12,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /**
- * Calls CometBFT's RPC at one address; {@link ChainRpc} chooses among several. The limits on time and size cover a whole
+ * Calls CometBFT's RPC at one address, directly or through a relay; {@link ChainRpc} chooses among several. The limits on time and size cover a whole
  * call, from the connection to the last byte of the answer. Redirects are not followed. Any unexpected answer leads to an
  * {@link IOException} with the reason that the node gave.
  *
@@ -33,15 +33,15 @@ public final class NodeRpc {
     /** A commit of ten thousand validators has about three MiB. */
     static final int MAX_ANSWER = 8 * 1024 * 1024;
 
-    static final Duration CALL = Duration.ofSeconds(10);
+    /** The usual time limit for one call. */
+    public static final Duration CALL = Duration.ofSeconds(10);
 
-    private static final int MOST_PAGES = 100;
     private static final int HIGHEST_PORT = 65_535;
     /** The chain goes on between two calls, and the nodes behind one address differ a little. */
     private static final int NEAR_BLOCKS = 20;
 
-    private final URI base;
-    private final Duration limit;
+    private final String name;
+    private final Function<RpcQuestion, CompletableFuture<RpcReply>> way;
 
     /**
      * @param base as {@code http://127.0.0.1:26657}
@@ -61,13 +61,19 @@ public final class NodeRpc {
         if (!known || base.getHost() == null || !reachable) {
             throw new IllegalArgumentException("an RPC address is http://HOST:PORT, not " + base);
         }
-        this.base = base;
-        this.limit = limit;
+        this.name = name(base);
+        this.way = question -> get(SharedClient.HTTP, base, question, MAX_ANSWER, limit);
+    }
+
+    /** The node of a chain behind a relay. */
+    public NodeRpc(RelayPort node, String chainId, RelayedRpc relays, Duration limit) {
+        this.name = node.toString();
+        this.way = question -> relays.ask(node, chainId, question, limit);
     }
 
     /** A reader of a chain with this address alone. */
     ChainRpc of(String chainId) {
-        return new ChainRpc(chainId, List.of(base), limit);
+        return ChainRpc.of(chainId, List.of(this));
     }
 
     /**
@@ -81,7 +87,7 @@ public final class NodeRpc {
 
     /** Completes within the time limit; {@link #await} returns the result. */
     CompletableFuture<NodeStatus> askStatus(String chainId) {
-        return ask("/status", answer -> answer.status(chainId));
+        return ask(RpcQuestion.STATUS, answer -> answer.status(chainId));
     }
 
     /**
@@ -103,21 +109,14 @@ public final class NodeRpc {
      * @throws IOException also if the block is of another chain
      */
     public Commit commit(String chainId, long height) throws IOException, InterruptedException {
-        return await(ask("/commit?height=" + height, answer -> answer.commit(chainId, height)));
+        return await(
+                ask(new RpcQuestion(RpcMethod.COMMIT, height, 0), answer -> answer.commit(chainId, height)));
     }
 
     /** The validators that could sign this commit. */
     ValidatorSet validators(Commit commit) throws IOException, InterruptedException {
-        Map<String, Long> powers = new HashMap<>();
-        long total = 1;
-        for (int page = 1; powers.size() < total && page <= MOST_PAGES; page++) {
-            String path = "/validators?height=" + commit.height() + "&per_page=100&page=" + page;
-            total = await(ask(path, answer -> answer)).validators(powers);
-        }
-        ValidatorSet set = new ValidatorSet(commit.height(), powers);
-        if (set.totalPower() <= 0 || powers.size() < total) {
-            throw new IOException("the answer is not the whole set of validators");
-        }
+        ValidatorSet set = wholeSet(commit.height(), page(commit.height(), 1));
+        Map<String, Long> powers = set.powers();
         if (powers.size() != commit.validatorCount() || !powers.keySet().containsAll(commit.signers())) {
             throw new IOException("the validators in the answer did not sign block " + commit.height()
                     + "; does the address lead to nodes of several chains?");
@@ -125,9 +124,32 @@ public final class NodeRpc {
         return set;
     }
 
+    /** See {@link ChainRpc#nextValidators}. */
+    ValidatorSet nextValidators() throws IOException, InterruptedException {
+        NodeAnswer first = page(0, 1);
+        return wholeSet(first.validatorsHeight(), first);
+    }
+
+    private ValidatorSet wholeSet(long height, NodeAnswer firstPage) throws IOException, InterruptedException {
+        Map<String, Long> powers = new HashMap<>();
+        long total = firstPage.validators(powers);
+        for (int page = 2; powers.size() < total && page <= RpcQuestion.MOST_PAGES; page++) {
+            total = page(height, page).validators(powers);
+        }
+        ValidatorSet set = new ValidatorSet(height, powers);
+        if (set.totalPower() <= 0 || powers.size() < total) {
+            throw new IOException("the answer is not the whole set of validators");
+        }
+        return set;
+    }
+
+    private NodeAnswer page(long height, int page) throws IOException, InterruptedException {
+        return await(ask(new RpcQuestion(RpcMethod.VALIDATORS, height, page), answer -> answer));
+    }
+
     /** @param newest the validators of the chain's newest block */
     ConsensusState consensusState(ValidatorSet newest) throws IOException, InterruptedException {
-        ConsensusState state = await(ask("/consensus_state", NodeAnswer::consensusState));
+        ConsensusState state = await(ask(RpcQuestion.CONSENSUS_STATE, NodeAnswer::consensusState));
         if (state.height() < newest.height() || state.height() > newest.height() + NEAR_BLOCKS) {
             throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
                     + newest.height());
@@ -143,7 +165,7 @@ public final class NodeRpc {
     /** Shows only host and port: some providers put a password into the rest of the address. */
     @Override
     public String toString() {
-        return name(base);
+        return name;
     }
 
     static String name(URI base) {
@@ -154,27 +176,34 @@ public final class NodeRpc {
         T of(NodeAnswer answer) throws IOException;
     }
 
-    private <T> CompletableFuture<T> ask(String path, Reading<T> reading) {
-        String root = base.toString().replaceAll("/+$", "");
-        HttpRequest request = HttpRequest.newBuilder(URI.create(root + path)).build();
-        return BoundedCall.sendAsync(SharedClient.HTTP, request, MAX_ANSWER, limit)
-                .handle((response, failure) -> {
-                    try {
-                        if (failure != null) {
-                            throw new IOException(RpcFailure.reason(failure, limit), failure);
-                        }
-                        return reading.of(answer(path, response));
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                });
+    private <T> CompletableFuture<T> ask(RpcQuestion question, Reading<T> reading) {
+        return way.apply(question).thenApply(reply -> {
+            try {
+                return reading.of(answer(question, reply));
+            } catch (IOException e) {
+                throw new CompletionException(e);
+            }
+        });
     }
 
-    private static NodeAnswer answer(String path, HttpResponse<byte[]> response) throws IOException {
+    /** One call over HTTP. Fails with an {@link IOException} whose message has nothing of the answer. */
+    static CompletableFuture<RpcReply> get(HttpClient http, URI base, RpcQuestion question, int bytes, Duration limit) {
+        String root = base.toString().replaceAll("/+$", "");
+        HttpRequest request =
+                HttpRequest.newBuilder(URI.create(root + question.path())).build();
+        return BoundedCall.sendAsync(http, request, bytes, limit).handle((response, failure) -> {
+            if (failure != null) {
+                throw new CompletionException(new IOException(RpcFailure.reason(failure, limit), failure));
+            }
+            return new RpcReply(response.statusCode(), response.body());
+        });
+    }
+
+    private static NodeAnswer answer(RpcQuestion question, RpcReply reply) throws IOException {
         try {
-            return NodeAnswer.parse(response.statusCode(), response.body());
+            return NodeAnswer.parse(reply.status(), reply.body());
         } catch (IOException e) {
-            throw new IOException(path + " was answered with " + e.getMessage(), e);
+            throw new IOException(question.path() + " was answered with " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.signer.service.chain.ChainReaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -45,7 +46,7 @@ class ComparedMarksTest {
             TestLedger.view(member, List::of),
             () -> List.of(new KeyId(CHAIN, key.publicKey())),
             () -> FirstMarks.ANY,
-            new MarkCheck(member, this::chains, Runnable::run, () -> 7));
+            new MarkCheck(member, ChainReaders.of(this::chains), Runnable::run, () -> 7));
 
     @AutoClose
     private FakeNode node;

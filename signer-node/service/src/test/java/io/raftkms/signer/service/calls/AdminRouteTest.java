@@ -51,6 +51,7 @@ class AdminRouteTest {
                 POST /v1/shares/accept-lowering LoweringRequest SharesReport SOCKET NOBODY
                 GET /v1/relays Void RelaysReport SOCKET NOBODY
                 POST /v1/relays/admit AdmitRequest AdmitReport SOCKET NOBODY
+                POST /v1/relays/read RelayReadRequest RelayReadReport SOCKET NOBODY
                 POST /v1/relays/revoke RevokeRequest RevokeReport SOCKET NOBODY
                 POST /v1/drill/site SiteRequest Drill SOCKET NOBODY
                 POST /v1/reload AdminRequest ReloadReport SOCKET NOBODY

@@ -52,7 +52,7 @@ class ChainObservationTest {
     private final List<URI> addresses = new ArrayList<>();
     private final CommitWatch watch = new CommitWatch(
             member,
-            () -> List.of(chain(CHAIN, addresses)),
+            ChainReaders.of(() -> List.of(chain(CHAIN, addresses))),
             metrics,
             nanos::get,
             Clock.fixed(NOW, ZoneOffset.UTC),
@@ -258,7 +258,7 @@ class ChainObservationTest {
     void nodeThatHangsDelaysNoOtherChain() {
         other.hang();
         List<ChainSettings> chains = List.of(chain("a-hangs", List.of(other.uri())), chain(CHAIN, addresses));
-        CommitWatch both = new CommitWatch(member, () -> chains, metrics, System::nanoTime);
+        CommitWatch both = new CommitWatch(member, ChainReaders.of(() -> chains), metrics, System::nanoTime);
 
         for (long height = 100; height <= 102; height++) {
             Long newest = height;

@@ -24,6 +24,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
@@ -63,7 +64,12 @@ class CommitWatchTest {
     private final String address = ConsensusAddress.of(key.publicKey()).hex();
     private final SignerMetrics metrics = new SignerMetrics();
     private final CommitWatch watch = new CommitWatch(
-            member, this::chains, metrics, nanos::get, Clock.fixed(MOVED_IN, ZoneOffset.UTC), Runnable::run);
+            member,
+            ChainReaders.of(this::chains),
+            metrics,
+            nanos::get,
+            Clock.fixed(MOVED_IN, ZoneOffset.UTC),
+            Runnable::run);
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private final Logger logger = (Logger) LoggerFactory.getLogger(CommitWatch.class.getPackageName());
     private FakeNode node;
@@ -99,7 +105,7 @@ class CommitWatchTest {
                 false);
         CommitWatch both = new CommitWatch(
                 member,
-                () -> List.of(odd, chains().get(0)),
+                ChainReaders.of(() -> List.of(odd, chains().get(0))),
                 metrics,
                 nanos::get,
                 Clock.fixed(MOVED_IN, ZoneOffset.UTC),
@@ -458,6 +464,31 @@ class CommitWatchTest {
                 .asString()
                 .startsWith("WARNING: chain chain-1: commits cannot be compared, node 127.0.0.1:")
                 .contains("Internal error");
+    }
+
+    @Test
+    void aRelaysAbsentRpcIsAWarningOnlyIfAnOperatorAskedForIt() {
+        CommitWatch usual = failingBehindRelay(RelayNode.USUAL_RPC);
+        CommitWatch named = failingBehindRelay(36_657);
+
+        assertThat(usual.warnings()).isEmpty();
+        assertThat(usual.observations().get(0).trouble()).endsWith(AbsentRpc.WHY);
+        assertThat(named.warnings()).singleElement().asString().contains("commits cannot be compared");
+    }
+
+    private CommitWatch failingBehindRelay(int rpcPort) {
+        CommitWatch failing = new CommitWatch(
+                member,
+                new AbsentRpc().readers(keyId, rpcPort),
+                new SignerMetrics(),
+                nanos::get,
+                Clock.fixed(MOVED_IN, ZoneOffset.UTC),
+                Runnable::run);
+        for (int i = 0; i < ChainCommits.TOLD_FAILURES; i++) {
+            failing.check();
+            nanos.addAndGet(Duration.ofMinutes(2).toNanos());
+        }
+        return failing;
     }
 
     private List<ChainSettings> chains() {

@@ -47,7 +47,7 @@ class MarkCheckTest {
     private final FakeMember member = new FakeMember();
     private final RecordedKey key = new RecordedKey(1);
     private final KeyId keyId = new KeyId(CHAIN, key.publicKey());
-    private final MarkCheck check = new MarkCheck(member, this::chains, Runnable::run, () -> 7);
+    private final MarkCheck check = new MarkCheck(member, ChainReaders.of(this::chains), Runnable::run, () -> 7);
 
     @AutoClose
     private FakeNode node;
@@ -113,7 +113,7 @@ class MarkCheckTest {
         enrol(LAST - 1);
         MarkCheck late = new MarkCheck(
                 member,
-                this::chains,
+                ChainReaders.of(this::chains),
                 task -> {
                     node.signedIn(
                             height -> {
@@ -193,7 +193,7 @@ class MarkCheckTest {
         alone.commit(new Command.Enrol(keyId, floor(300)));
         MarkCheck lost = new MarkCheck(
                 alone,
-                this::chains,
+                ChainReaders.of(this::chains),
                 task -> {
                     CompletableFuture<Void> run = CompletableFuture.runAsync(task);
                     await().until(() -> !alone.submitted.isEmpty());
@@ -208,7 +208,7 @@ class MarkCheckTest {
 
     @Test
     void chainWithoutRpcIsNotRead() {
-        MarkCheck without = new MarkCheck(member, List::of, Runnable::run, () -> 7);
+        MarkCheck without = new MarkCheck(member, ChainReaders.of(List::of), Runnable::run, () -> 7);
 
         assertThat(without.require(enrolment(1))).isCompletedWithValue(Optional.empty());
         assertThat(node.read).isEmpty();

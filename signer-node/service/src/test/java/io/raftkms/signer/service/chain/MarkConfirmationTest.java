@@ -20,6 +20,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.chain.MarkConfirmation.Progress.Kind;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.FakeNode;
@@ -57,6 +58,7 @@ class MarkConfirmationTest {
     private final KeyId keyId = new KeyId(CHAIN, key.publicKey());
     private final AtomicLong nanos = new AtomicLong();
     private final List<ChainSettings> configured = new ArrayList<>();
+    private final AbsentRpc absent = new AbsentRpc();
     private Clock clock = Clock.fixed(NOW, ZoneOffset.UTC);
 
     @AutoClose("shutdownNow")
@@ -301,6 +303,43 @@ class MarkConfirmationTest {
         assertThat(state().doubt()).isPresent();
     }
 
+    @Test
+    void aRelaysRpcThatNobodyAskedForDelaysNothingWhileItIsAbsent() {
+        enrolledAt(20);
+        MarkConfirmations confirmations = behindRelay(RelayNode.USUAL_RPC);
+
+        await().until(() -> confirmations.counts(state(), request(Step.PREVOTE, 503)));
+
+        nanos.addAndGet(MarkConfirmation.PATIENCE.toNanos());
+        awaitTwoMoreReads();
+        assertThat(confirmations.warnings()).isEmpty();
+    }
+
+    @Test
+    void aRelaysRpcThatAnOperatorNamedIsWaitedForAndMissed() {
+        enrolledAt(20);
+        MarkConfirmations confirmations = behindRelay(36_657);
+        confirmations.check();
+        awaitTwoMoreReads();
+        assertThat(confirmations.counts(state(), request(Step.PREVOTE, 503))).isFalse();
+
+        nanos.addAndGet(MarkConfirmation.PATIENCE.toNanos());
+
+        await().untilAsserted(() -> assertThat(confirmations.warnings())
+                .singleElement()
+                .asString()
+                .contains("127.0.0.1:36657 behind relay host: " + AbsentRpc.WHY));
+    }
+
+    private MarkConfirmations behindRelay(int rpcPort) {
+        return new MarkConfirmations(member, absent.readers(keyId, rpcPort), readers, clock, nanos::get);
+    }
+
+    private void awaitTwoMoreReads() {
+        int before = absent.questions();
+        await().until(() -> absent.questions() >= before + 2);
+    }
+
     private void assertPausedBy(long block, MarkConfirmation confirmation) throws InterruptedException {
         read(confirmation, 500, block);
 
@@ -318,11 +357,11 @@ class MarkConfirmationTest {
     private MarkConfirmation confirmation() {
         ChainRpc chain = new ChainRpc(CHAIN, List.of(node.uri()));
         long since = state().awaitsConfirmation().orElseThrow();
-        return new MarkConfirmation(keyId, since, chain, new LedgerCalls(member), clock, nanos::get);
+        return new MarkConfirmation(keyId, since, chain, false, new LedgerCalls(member), clock, nanos::get);
     }
 
     private MarkConfirmations confirmations() {
-        return new MarkConfirmations(member, () -> configured, readers, clock, nanos::get);
+        return new MarkConfirmations(member, ChainReaders.of(() -> configured), readers, clock, nanos::get);
     }
 
     /** One step at each of these newest blocks. */

@@ -8,6 +8,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.rpc.FakeNode;
 import java.time.Duration;
 import java.util.List;
@@ -85,8 +86,8 @@ class VotingShareTest {
                 FakeNode good = new FakeNode(CHAIN, address)) {
             silent.fail();
             AtomicReference<FakeNode> configured = new AtomicReference<>(silent);
-            VotingShare share =
-                    new VotingShare(() -> chainOf(configured.get()), () -> List.of(key), nanos::get, Runnable::run);
+            VotingShare share = new VotingShare(
+                    ChainReaders.of(() -> chainOf(configured.get())), () -> List.of(key), nanos::get, Runnable::run);
             share.check();
 
             configured.set(good);
@@ -114,12 +115,26 @@ class VotingShareTest {
         List<ChainSettings> chains =
                 List.of(new ChainSettings(CHAIN, new KeyFormat.Hex(), false, Optional.empty(), false, true));
 
-        assertThat(new VotingShare(() -> chains, () -> List.of(key), nanos::get, Runnable::run).allowsGuesses(CHAIN))
+        assertThat(new VotingShare(ChainReaders.of(() -> chains), () -> List.of(key), nanos::get, Runnable::run)
+                        .allowsGuesses(CHAIN))
                 .isTrue();
     }
 
+    @Test
+    void aRelaysAbsentRpcStopsGuessesOnlyIfAnOperatorAskedForIt() {
+        for (int port : List.of(RelayNode.USUAL_RPC, 36_657)) {
+            VotingShare share =
+                    new VotingShare(new AbsentRpc().readers(key, port), () -> List.of(key), nanos::get, Runnable::run);
+
+            share.check();
+
+            assertThat(share.allowsGuesses(CHAIN)).isEqualTo(port == RelayNode.USUAL_RPC);
+            assertThat(share.warnings()).hasSize(port == RelayNode.USUAL_RPC ? 0 : 1);
+        }
+    }
+
     private VotingShare watching(FakeNode node) {
-        return new VotingShare(() -> chainOf(node), () -> List.of(key), nanos::get, Runnable::run);
+        return new VotingShare(ChainReaders.of(() -> chainOf(node)), () -> List.of(key), nanos::get, Runnable::run);
     }
 
     private static List<ChainSettings> chainOf(FakeNode node) {

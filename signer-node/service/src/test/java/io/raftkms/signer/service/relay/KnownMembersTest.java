@@ -99,7 +99,7 @@ class KnownMembersTest {
         }
         assertThat(order()).startsWith("a", "b");
 
-        answer("a", 1, new ToRelay("a", null, false, true, false, 1, THREE, List.of(KEY), null));
+        answer("a", 1, new ToRelay("a", null, false, true, false, 1, THREE, List.of(KEY), null, false));
         assertThat(order()).startsWith("b", "a");
     }
 
@@ -174,7 +174,8 @@ class KnownMembersTest {
 
     @Test
     void takesItsChainsFromTheLeaderOrElseFromAllMembersThatAnswer() throws IOException {
-        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null));
+        List<RelayChain> one =
+                List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null, List.of()));
         start("", "a:1", "b:1", "c:1");
         answer("a", 1, withChains(true, one));
         answer("b", 1, withChains(false, List.of()));
@@ -191,8 +192,10 @@ class KnownMembersTest {
 
     @Test
     void oneFollowerCanAddAChainButOnlyAMajorityCanChangeOrRemoveIt() throws IOException {
-        List<RelayChain> one = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null));
-        List<RelayChain> moved = List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(2), null, true, null));
+        List<RelayChain> one =
+                List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(1), null, true, null, List.of()));
+        List<RelayChain> moved =
+                List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(2), null, true, null, List.of()));
         start("", "a:1", "b:1", "c:1");
         answer("b", 1, withChains(false, one));
         answer("b", 1, withChains(false, moved));
@@ -206,14 +209,19 @@ class KnownMembersTest {
     @Test
     void refusesAnAnswerWithAPortThatIsNone() throws IOException {
         start("", "a:1");
-        answer("a", 1, withChains(true, List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true, null))));
+        answer(
+                "a",
+                1,
+                withChains(
+                        true,
+                        List.of(new RelayChain("chain-1", KEY.publicKey(), List.of(0), null, true, null, List.of()))));
 
         assertThat(learnt).isEmpty();
         assertThat(members.answeringCount()).isZero();
     }
 
     private static ToRelay withChains(boolean leads, List<RelayChain> chains) {
-        return new ToRelay("any", null, leads, true, true, 1, THREE, List.of(KEY), chains);
+        return new ToRelay("any", null, leads, true, true, 1, THREE, List.of(KEY), chains, false);
     }
 
     private Optional<String> notReady() {
@@ -241,7 +249,7 @@ class KnownMembersTest {
     }
 
     private static ToRelay said(boolean leads, long membership, List<String> voters, RelayKey... keys) {
-        return new ToRelay("any", null, leads, true, true, membership, voters, List.of(keys), null);
+        return new ToRelay("any", null, leads, true, true, membership, voters, List.of(keys), null, false);
     }
 
     /** Lets a member answer its next question, so many milliseconds after it. */

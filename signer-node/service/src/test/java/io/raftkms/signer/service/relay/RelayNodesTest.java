@@ -11,6 +11,7 @@ import io.raftkms.signer.service.report.RelayChain;
 import io.raftkms.signer.service.report.RelayKey;
 import io.raftkms.signer.service.report.ToRelay;
 import io.raftkms.signer.signing.link.ValidatorAddress;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class RelayNodesTest {
         String table = table("a", "tcp://127.0.0.1:1") + "max_height = \"50\"\n";
 
         for (long defined : List.of(40L, 60L)) {
-            RelayNodes plan = plan(table, new RelayChain("a", KEY, List.of(1), defined, true, null));
+            RelayNodes plan = plan(table, new RelayChain("a", KEY, List.of(1), defined, true, null, List.of()));
             assertThat(plan.nodes().get(0).maxHeight()).hasValue(Math.min(defined, 50));
         }
     }
@@ -80,6 +81,7 @@ class RelayNodesTest {
                         one -> assertThat(one).contains("relay.toml:5:", "tcp://nowhere"),
                         one -> assertThat(one).contains("does not name chain foreign"),
                         one -> assertThat(one).contains("same-port", "belongs to the node of chain old"));
+        assertThat(plan.unserved().get("same-port").code()).isEqualTo(ReasonCode.RELAY_PORT_IN_USE);
     }
 
     @Test
@@ -108,14 +110,15 @@ class RelayNodesTest {
         List<RelayKey> keys = chains.stream()
                 .map(chain -> new RelayKey(chain.id(), KEY, true, "key is paused on chain " + chain.id(), "paused"))
                 .toList();
-        byte[] answer = AdminJson.bytes(new ToRelay("a", null, true, true, true, 1, List.of("a:1"), keys, chains));
+        byte[] answer =
+                AdminJson.bytes(new ToRelay("a", null, true, true, true, 1, List.of("a:1"), keys, chains, false));
 
         assertThat(ToRelay.read(answer).chains()).isEqualTo(chains);
         assertThat(answer.length).isLessThan(200_000);
     }
 
     private static RelayChain chain(String id, boolean active, Integer... ports) {
-        return new RelayChain(id, KEY, List.of(ports), null, active, null);
+        return new RelayChain(id, KEY, List.of(ports), null, active, null, List.of());
     }
 
     private static String table(String chain, String address) {

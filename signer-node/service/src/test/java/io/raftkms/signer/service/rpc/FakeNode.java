@@ -306,7 +306,10 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private String validators(HttpExchange exchange) {
-        Map<String, Long> powers = validators.apply(parameter(exchange, "height"));
+        long block = exchange.getRequestURI().getQuery().contains("height=")
+                ? parameter(exchange, "height")
+                : height.get() + 1;
+        Map<String, Long> powers = validators.apply(block);
         long perPage = parameter(exchange, "per_page");
         String page = powers.keySet().stream()
                 .sorted()
@@ -314,7 +317,8 @@ public final class FakeNode implements AutoCloseable {
                 .limit(perPage)
                 .map(one -> "{\"address\":\"" + one + "\",\"voting_power\":\"" + powers.get(one) + "\"}")
                 .collect(Collectors.joining(","));
-        return result("{\"validators\":[" + page + "],\"total\":\"" + powers.size() + "\"}");
+        return result("{\"block_height\":\"" + block + "\",\"validators\":[" + page + "],\"total\":\"" + powers.size()
+                + "\"}");
     }
 
     private String consensusState() {

@@ -94,6 +94,15 @@ public enum ReasonCode {
             "the relay's certificate does not name the chain",
             "the certificate of relay %s does not name chain %s",
             s -> renewing(s.holder(), s.chainId())),
+    RELAY_PORT_IN_USE(
+            "two chains name one port on the relay's host",
+            "%s belongs to the node of chain %s",
+            s -> "give the node of " + s.chainId() + " another port, in its priv_validator_laddr and in the --relay of"
+                    + " raftkms chain set; or delete the other chain's [[validator]] from the relay.toml of " + s.holder()),
+    RELAY_MISCONFIGURED(
+            "the relay cannot use a table or an identity key",
+            "%s",
+            s -> "correct the relay.toml of " + s.holder() + ", or the file that it names, and reload the relay"),
     KEY_NOT_CONFIGURED(
             "the members do not have the relay's key",
             "no member that answers has %s on chain %s",

@@ -15,6 +15,8 @@ class ReasonsPageTest {
     private static final Set<ReasonCode> OF_RELAYS = EnumSet.of(
             ReasonCode.RELAY_REVOKED,
             ReasonCode.RELAY_LACKS_CHAIN,
+            ReasonCode.RELAY_PORT_IN_USE,
+            ReasonCode.RELAY_MISCONFIGURED,
             ReasonCode.KEY_NOT_CONFIGURED,
             ReasonCode.SEVERAL_KEYS,
             ReasonCode.MEMBERS_UNREACHABLE);

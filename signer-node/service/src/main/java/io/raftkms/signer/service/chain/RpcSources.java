@@ -1,0 +1,95 @@
+package io.raftkms.signer.service.chain;
+
+import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ChainSettings.CommitSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.NodeRpc;
+import io.raftkms.signer.service.rpc.RelayPort;
+import io.raftkms.signer.service.rpc.RelayedRpc;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Where a chain is read. The nodes behind its relays are read only if it has no address: an operator who names an RPC node
+ * has chosen whom to believe, and a relay that claims a newer block must not replace that node.
+ *
+ * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
+ * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
+ */
+public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> relays, boolean stopOnForeignSignature) {
+    public RpcSources {
+        addresses = List.copyOf(addresses);
+        relays = List.copyOf(relays);
+    }
+
+    /** As far as the definition says; a member's file can add addresses. */
+    public static RpcSources of(ChainDefinition chain) {
+        List<RelayPort> relays = chain.relays().stream()
+                .filter(node -> node.rpcPort() != RelayNode.NO_RPC && !chain.removed())
+                .map(node -> new RelayPort(node.relay(), node.rpcPort()))
+                .distinct()
+                .toList();
+        return new RpcSources(
+                chain.id(), chain.rpc().stream().map(URI::create).toList(), relays, chain.stopOnForeignSignature());
+    }
+
+    /** @param settings of the member's configuration with the defined chains in it; empty if it lacks the chain */
+    public static RpcSources of(String chainId, Optional<ChainSettings> settings, Optional<ChainDefinition> defined) {
+        Optional<CommitSettings> commits = settings.flatMap(ChainSettings::commits);
+        return new RpcSources(
+                chainId,
+                commits.map(CommitSettings::addresses).orElse(List.of()),
+                defined.map(chain -> of(chain).relays()).orElse(List.of()),
+                commits.map(CommitSettings::stopOnForeignSignature)
+                        .or(() -> defined.map(ChainDefinition::stopOnForeignSignature))
+                        .orElse(false));
+    }
+
+    /** With these addresses before the others. */
+    public RpcSources with(List<URI> given) {
+        return new RpcSources(
+                chainId, Stream.concat(given.stream(), addresses.stream()).toList(), relays, stopOnForeignSignature);
+    }
+
+    /** Whether the chain has no RPC. */
+    public boolean isEmpty() {
+        return addresses.isEmpty() && relays.isEmpty();
+    }
+
+    public boolean usesRelays() {
+        return addresses.isEmpty() && !relays.isEmpty();
+    }
+
+    /**
+     * Whether nobody has asked for RPC, and the usual port behind a relay is only tried. While it cannot be read, the chain
+     * behaves like one without RPC, and nothing warns of that.
+     */
+    public boolean isOptional() {
+        return usesRelays()
+                && !stopOnForeignSignature
+                && relays.stream().allMatch(node -> node.port() == RelayNode.USUAL_RPC);
+    }
+
+    /**
+     * @param limit for one call of one node
+     * @throws IllegalArgumentException if the chain has no RPC, or an address is not an HTTP address
+     */
+    public ChainRpc reader(RelayedRpc relayed, Duration limit) {
+        return usesRelays() ? ownNodeFirst(relayed, limit) : new ChainRpc(chainId, addresses, limit);
+    }
+
+    /** As {@link #reader}, but of the nodes behind the relays even if there are addresses, and of those first. */
+    ChainRpc ownNodeFirst(RelayedRpc relayed, Duration limit) {
+        return ChainRpc.of(
+                chainId,
+                Stream.concat(
+                                relays.stream().map(node -> new NodeRpc(node, chainId, relayed, limit)),
+                                addresses.stream().distinct().map(address -> new NodeRpc(address, limit)))
+                        .toList());
+    }
+}

@@ -1,0 +1,16 @@
+package io.raftkms.signer.service.rpc;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+
+/** The way to the nodes that relays read for the cluster: {@link RelayQuestions} on a member, and the member for a command. */
+@FunctionalInterface
+public interface RelayedRpc {
+    /** For a reader that has no relays. */
+    RelayedRpc NONE = (node, chainId, question, limit) ->
+            CompletableFuture.failedFuture(new IOException("no relay can be asked"));
+
+    /** Completes within the limit. Fails with an {@link IOException} whose message says why. */
+    CompletableFuture<RpcReply> ask(RelayPort node, String chainId, RpcQuestion question, Duration limit);
+}

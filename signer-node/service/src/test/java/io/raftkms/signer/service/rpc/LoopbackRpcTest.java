@@ -1,0 +1,89 @@
+package io.raftkms.signer.service.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class LoopbackRpcTest {
+    @AutoClose
+    private FakeNode node;
+
+    @BeforeEach
+    void begin() throws IOException {
+        node = new FakeNode("c", "AA");
+        node.makes(0);
+    }
+
+    @Test
+    void servesEveryReadOfAChain() throws Exception {
+        Map<String, Long> next = IntStream.range(0, 150).boxed().collect(Collectors.toMap("%040d"::formatted, i -> 1L));
+        ChainRpc chain = reader(node.uri().getPort());
+
+        assertThat(chain.status().height()).isEqualTo(FakeNode.FIRST);
+        assertThat(chain.validators().powers()).containsKey("AA");
+        assertThat(chain.consensusState(chain.validators()).height()).isEqualTo(FakeNode.FIRST + 1);
+        node.validatorsFrom(FakeNode.FIRST + 1, next);
+        assertThat(chain.nextValidators()).isEqualTo(new ValidatorSet(FakeNode.FIRST + 1, next));
+    }
+
+    @Test
+    void passesNothingOnFromANodeOfAnotherChain() {
+        node.network("secret-1");
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
+                .hasMessageEndingWith("behind relay host: the port belongs to a node of another chain");
+        assertThat(node.asked).containsExactly("/status");
+    }
+
+    @Test
+    void passesNothingOnFromAnotherService() {
+        node.answersOnce("/status", 403, "{\"error\": \"secret\"}");
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).status())
+                .hasMessageEndingWith("behind relay host: the port does not answer as the RPC of a node");
+    }
+
+    @Test
+    void refusesAnAnswerThatIsTooLong() {
+        node.answersOnce("/commit", 200, " ".repeat(RelayMessages.MAX_BODY + 1));
+
+        assertThatThrownBy(() -> reader(node.uri().getPort()).commit(5))
+                .hasMessageContaining(RelayMessages.MAX_BODY + " bytes");
+    }
+
+    @Test
+    void followsNoRedirect() throws IOException {
+        HttpServer redirecting = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        redirecting.createContext("/", exchange -> {
+            exchange.getResponseHeaders().add("Location", node.uri() + "status");
+            exchange.sendResponseHeaders(302, -1);
+            exchange.close();
+        });
+        redirecting.start();
+        try {
+            assertThatThrownBy(() -> reader(redirecting.getAddress().getPort()).status())
+                    .hasMessageContaining("does not answer as the RPC of a node");
+            assertThat(node.asked).isEmpty();
+        } finally {
+            redirecting.stop(0);
+        }
+    }
+
+    private static ChainRpc reader(int port) {
+        RelayedRpc relay = (at, chainId, question, limit) -> LoopbackRpc.read(chainId, at.port(), question);
+        return ChainRpc.of("c", List.of(new NodeRpc(new RelayPort("host", port), "c", relay, NodeRpc.CALL)));
+    }
+}
