@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.ratis.DivisionView;
 import io.raftkms.consensus.ratis.GroupLayout;
+import io.raftkms.consensus.ratis.RaftConnections;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -16,6 +17,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -23,8 +25,6 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.apache.ratis.server.RaftServer;
-import java.util.concurrent.atomic.AtomicReference;
-import io.raftkms.consensus.ratis.RaftConnections;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,7 +65,13 @@ final class LeadershipTransfer {
      * @param attempt how long one member may take to take over; a member that was not heard for longer than this is not
      *     asked
      */
-    LeadershipTransfer(RaftServer server, RaftGroupId group, MemberId self, DivisionView view, RaftConnections connections, Duration attempt) {
+    LeadershipTransfer(
+            RaftServer server,
+            RaftGroupId group,
+            MemberId self,
+            DivisionView view,
+            RaftConnections connections,
+            Duration attempt) {
         this.server = server;
         this.group = group;
         this.self = self;
@@ -80,7 +86,8 @@ final class LeadershipTransfer {
     }
 
     /** See {@link ClusterMember#transferLeadership}. */
-    CompletableFuture<MemberId> start(Optional<MemberId> to, Supplier<CompletableFuture<Void>> preparation, Duration timeout) {
+    CompletableFuture<MemberId> start(
+            Optional<MemberId> to, Supplier<CompletableFuture<Void>> preparation, Duration timeout) {
         if (to.isPresent() && !view.voters().contains(to.get())) {
             return failed(to.get() + " is not a voter of this cluster");
         }
@@ -95,7 +102,8 @@ final class LeadershipTransfer {
             // The handover that this one has waited for may have done its work.
             Optional<MemberId> done = led ? successor(to, view.leadership(false)) : Optional.empty();
             return done.map(CompletableFuture::completedFuture)
-                    .orElseGet(() -> attempt(new Handover(to, preparation, System.nanoTime() + timeout.toNanos()), Set.of()));
+                    .orElseGet(() ->
+                            attempt(new Handover(to, preparation, System.nanoTime() + timeout.toNanos()), Set.of()));
         });
     }
 
@@ -139,7 +147,8 @@ final class LeadershipTransfer {
 
     /** The leader, if it is another member and the caller has named it or nobody. */
     private Optional<MemberId> successor(Optional<MemberId> to, Leadership now) {
-        return now.leader().filter(leader -> !leader.equals(self) && to.orElse(leader).equals(leader));
+        return now.leader()
+                .filter(leader -> !leader.equals(self) && to.orElse(leader).equals(leader));
     }
 
     /** @param silent members that were asked to take over and did not stand for election */
@@ -162,7 +171,9 @@ final class LeadershipTransfer {
         // Not on gRPC's thread: a leader that steps down waits for it.
         return connections.whyNoCandidate(target, attempt).thenComposeAsync(refusal -> {
             if (refusal.isEmpty()) {
-                return handover.preparation().get().thenCompose(ready -> handTo(target, handover, silent, leadership.term()));
+                return handover.preparation()
+                        .get()
+                        .thenCompose(ready -> handTo(target, handover, silent, leadership.term()));
             }
             return to.isPresent() ? failed(target + " " + refusal.get()) : attempt(handover, with(silent, target));
         });
@@ -201,7 +212,9 @@ final class LeadershipTransfer {
         }
         // Any other exception means that Ratis did not ask the target, for example because this leader is not ready.
         boolean ignored = now.term() == term && cause instanceof TransferLeadershipException;
-        if (now.role() == RaftRole.LEADER && timeLeft && !(ignored && handover.to().isPresent())) {
+        if (now.role() == RaftRole.LEADER
+                && timeLeft
+                && !(ignored && handover.to().isPresent())) {
             return again(() -> attempt(handover, ignored ? with(silent, target) : silent));
         }
         return CompletableFuture.failedFuture(
@@ -274,6 +287,7 @@ final class LeadershipTransfer {
     }
 
     private CompletableFuture<MemberId> failed(String why) {
-        return CompletableFuture.failedFuture(new TransferException("Leadership did not move: " + why, null, steppingDown));
+        return CompletableFuture.failedFuture(
+                new TransferException("Leadership did not move: " + why, null, steppingDown));
     }
 }

@@ -86,23 +86,26 @@ class FailedHandoverTest {
         });
 
         TestCluster.patiently()
-                .untilAsserted(() -> assertThat(cluster.leader().submit(new Command.Noop()).join())
+                .untilAsserted(() -> assertThat(
+                                cluster.leader().submit(new Command.Noop()).join())
                         .isInstanceOf(Submission.Applied.class));
     }
 
     @Test
     void secondHandoverWaitsForTheFirstAndSharesItsResult() {
-        TestCluster.patiently().ignoreExceptionsInstanceOf(CompletionException.class).untilAsserted(() -> {
-            RatisClusterMember leader = cluster.leader();
-            CompletableFuture<Void> prepared = new CompletableFuture<>();
-            leader.beforeHandover(() -> prepared);
+        TestCluster.patiently()
+                .ignoreExceptionsInstanceOf(CompletionException.class)
+                .untilAsserted(() -> {
+                    RatisClusterMember leader = cluster.leader();
+                    CompletableFuture<Void> prepared = new CompletableFuture<>();
+                    leader.beforeHandover(() -> prepared);
 
-            CompletableFuture<MemberId> first = leader.transferLeadership(Optional.empty(), LIMIT);
-            CompletableFuture<MemberId> second = leader.transferLeadership(Optional.empty(), LIMIT);
-            prepared.complete(null);
+                    CompletableFuture<MemberId> first = leader.transferLeadership(Optional.empty(), LIMIT);
+                    CompletableFuture<MemberId> second = leader.transferLeadership(Optional.empty(), LIMIT);
+                    prepared.complete(null);
 
-            assertThat(second.join()).isEqualTo(first.join()).isNotEqualTo(leader.self());
-        });
+                    assertThat(second.join()).isEqualTo(first.join()).isNotEqualTo(leader.self());
+                });
     }
 
     private static TransferException failedTransfer(RatisClusterMember leader, RatisClusterMember successor) {

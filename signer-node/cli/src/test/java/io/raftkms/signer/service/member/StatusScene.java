@@ -379,7 +379,7 @@ final class StatusScene implements AutoCloseable {
         if (relay != null) {
             relay.close();
         }
-        running.values().forEach(RunningMember::close);
+        TestMembers.closeAll(running.values());
         for (AutoCloseable other : others) {
             other.close();
         }

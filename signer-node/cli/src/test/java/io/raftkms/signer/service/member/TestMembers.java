@@ -30,10 +30,12 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -199,9 +201,19 @@ final class TestMembers implements AutoCloseable {
                         == 1);
     }
 
+    /** Stops members at the end of a test. One after another, each would wait for seconds for those that are gone. */
+    static void closeAll(Collection<RunningMember> members) {
+        // Leadership need not move any more.
+        members.forEach(one -> one.member().standForElection(false));
+        CompletableFuture.allOf(members.stream()
+                        .map(one -> CompletableFuture.runAsync(one::close, task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
     @Override
     public void close() {
-        running.values().forEach(RunningMember::close);
+        closeAll(running.values());
         secret.destroy();
         assertThat(faults).as("members that would have ended their process").isEmpty();
     }

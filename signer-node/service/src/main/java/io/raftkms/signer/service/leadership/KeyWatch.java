@@ -6,26 +6,26 @@ import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.report.LackingKey;
 import io.raftkms.signer.service.status.Successors;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Set;
-import java.util.HashSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import io.raftkms.consensus.rule.KeyState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Tests this member's keys, and reports whether another member signs with more of them.
@@ -145,7 +145,8 @@ public final class KeyWatch {
             Set<KeyId> asked = enrolled(configured.get()::containsKey);
             successors.withMoreKeys().whenComplete((found, defect) -> {
                 asking.set(false);
-                // A key that was enrolled or has arrived in the meantime counts for the others, but not for this member.
+                // A key that was enrolled or has arrived in the meantime counts for the others, but not for this
+                // member.
                 if (asked.equals(enrolled(configured.get()::containsKey))) {
                     compared(defect == null ? found : Optional.empty());
                 }

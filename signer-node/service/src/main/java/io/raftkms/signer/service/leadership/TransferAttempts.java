@@ -3,6 +3,7 @@ package io.raftkms.signer.service.leadership;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.cluster.TransferException;
 import io.raftkms.signer.service.status.Successors;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.raftkms.consensus.cluster.TransferException;
 
 /**
  * Transfers leadership to another member; one attempt at a time. Nothing is signed during an attempt, so after each

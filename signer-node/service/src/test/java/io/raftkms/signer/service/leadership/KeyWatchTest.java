@@ -23,15 +23,15 @@ import io.raftkms.signer.service.status.Successors;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
-import java.util.HashMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 class KeyWatchTest {
     private final FakeMember member = new FakeMember();
@@ -400,13 +400,16 @@ class KeyWatchTest {
     }
 
     private void watch() {
-        Successors successors = new Successors(member, () -> configured.entrySet().stream()
-                .map(one -> MemberFacts.Key.of(one.getKey(), MemberKeys.usable(one.getValue())))
-                .toList());
+        Successors successors = new Successors(
+                member,
+                () -> configured.entrySet().stream()
+                        .map(one -> MemberFacts.Key.of(one.getKey(), MemberKeys.usable(one.getValue())))
+                        .toList());
         Candidacy candidacy = new Candidacy(member, successors, Duration.ofSeconds(1), nanos::get);
         // The loop's timer does not run: a move for keys must not wait for it.
         LeadershipLoop loop = LeadershipParts.loop(member, candidacy, successors, nanos::get);
-        watch = new KeyWatch(member, candidacy, () -> Map.copyOf(configured), successors, loop::foundMoreKeys, nanos::get);
+        watch = new KeyWatch(
+                member, candidacy, () -> Map.copyOf(configured), successors, loop::foundMoreKeys, nanos::get);
         watch.start(scheduler);
     }
 
