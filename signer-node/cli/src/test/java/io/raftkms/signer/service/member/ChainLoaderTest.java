@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.api.ChainDraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -65,6 +66,27 @@ class ChainLoaderTest {
         assertThat(next.byId().get(provided)).isSameAs(before.byId().get(provided));
         assertThat(next.plan().settings()).hasSize(1);
         assertThat(next.plan().differing(before.plan())).isEmpty();
+    }
+
+    @Test
+    void rotationOpensTheNextKeyAndNeverReconnectsTheNode() throws Exception {
+        KeyId old = define("rotating", push(), List.of(NODE));
+        LoadedChains before = change(loader.first(file(""), copy(), stores));
+        KeyId next = new KeyId("rotating", push());
+        ChainDefinition.NextKey announced = new ChainDefinition.NextKey(next.publicKey().hex(), null);
+
+        defined.put("rotating", new ChainDraft(defined.get("rotating")).next(announced).definition());
+        LoadedChains pending = change(before);
+        defined.put("rotating", defined.get("rotating").rotated().orElseThrow());
+        LoadedChains after = change(pending);
+
+        assertThat(pending.ids()).containsExactly(old, next);
+        assertThat(after.ids()).containsExactly(next);
+        assertThat(after.byId().get(next)).isSameAs(pending.byId().get(next));
+        assertThat(before.plan().differing(pending.plan())).isEmpty();
+        assertThat(pending.plan().differing(after.plan())).isEmpty();
+        assertThat(after.plan().differing(pending.plan())).isEmpty();
+        assertThat(before.plan().differing(after.plan())).as("a key that was not announced").hasSize(1);
     }
 
     @Test

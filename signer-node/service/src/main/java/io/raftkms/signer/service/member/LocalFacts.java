@@ -107,6 +107,7 @@ final class LocalFacts {
         all.addAll(strayKeyFiles);
         parts.health().clock().warning().ifPresent(all::add);
         all.addAll(parts.signing().suspects().warnings());
+        all.addAll(parts.signing().rotations().warnings());
         all.addAll(parts.chains().proposals().warnings());
         all.addAll(parts.chains().votingShare().warnings());
         parts.links().revoked().warning().ifPresent(all::add);

@@ -21,6 +21,7 @@ import io.raftkms.signer.signing.leader.SigningConditions;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import io.raftkms.signer.service.rotation.RotationWatch;
 
 /**
  * How a request gets its signature, on this member or on the leader.
@@ -32,6 +33,7 @@ record SigningParts(
         ClusterSignatureService signatures,
         LeaderSigning leader,
         ShownKeys shown,
+        RotationWatch rotations,
         RequestOrigins origins,
         SuspectRequests suspects,
         Optional<SignedHeightsFile> signedHeightsFile,
@@ -56,7 +58,7 @@ record SigningParts(
                 cluster.peers().questions());
         VotingShare votingShare = new VotingShare(readers, keys::ids, System::nanoTime);
         ExecutorService chainReaders =
-                startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("mark-confirmation")));
+                startup.open().addThreads(Executors.newCachedThreadPool(DaemonThreads.named("chain-reader")));
         MarkConfirmations confirmations =
                 new MarkConfirmations(member, readers, chainReaders, startup.clock(), System::nanoTime);
         SigningConditions conditions = new SigningConditions(keys, votingShare, signedHeights, confirmations::counts);
@@ -83,15 +85,16 @@ record SigningParts(
                 cluster.audit().isPresent() ? cluster.audit().get() : DecisionListener.NONE;
         LeaderSigning leader = new LeaderSigning(
                 member, release, System::nanoTime, unlogged, metrics, origins, conditions, guesses, cluster.ticks());
-        ShownKeys shown = new ShownKeys(member, keys::offer);
+        RotatingKeys linkKeys = RotatingKeys.start(keys, cluster, readers, chainReaders);
         HoldLimits hold = new HoldLimits(HoldLimits.HOLD, cluster.leaderless(), System::nanoTime);
         ClusterSignatureService signatures =
-                new ClusterSignatureService(member, leader, shown::of, hold, cluster.ticks(), metrics);
+                new ClusterSignatureService(member, leader, linkKeys, hold, cluster.ticks(), metrics);
 
         return new SigningParts(
                 signatures,
                 leader,
-                shown,
+                linkKeys.shown(),
+                linkKeys.rotations(),
                 origins,
                 suspects,
                 file,

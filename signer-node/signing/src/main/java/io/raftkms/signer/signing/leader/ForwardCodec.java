@@ -77,7 +77,8 @@ public final class ForwardCodec {
         return new ConsensusPublicKey(type, message.getPublicKey());
     }
 
-    static byte[] encodeRotationQuestion(KeyId next) {
+    /** A relay asks where the rotation to this key is. */
+    public static byte[] encodeRotationQuestion(KeyId next) {
         return ForwardedRequest.newBuilder()
                 .setRotationOfChain(next.chainId())
                 .setKeyType(next.publicKey().type().wireName())

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import io.raftkms.consensus.rule.KeyId;
 
 /**
  * A signature service with one real Ed25519 key, and marks in memory. It gives the answers of a cluster, without a
@@ -28,6 +29,8 @@ public final class InMemorySignatures implements SignatureService {
     private final Map<HeightRoundStep, ByteString> reserved = new TreeMap<>();
     private volatile UnaryOperator<CompletableFuture<SignatureResult>> way = UnaryOperator.identity();
     private volatile boolean keyLoaded = true;
+    private volatile Optional<ConsensusPublicKey> nextKey = Optional.empty();
+    private volatile CompletableFuture<RotationState> rotation = CompletableFuture.completedFuture(RotationState.NOT_DUE);
     private volatile boolean checking = true;
     private volatile int longestExtension = Integer.MAX_VALUE;
 
@@ -72,9 +75,25 @@ public final class InMemorySignatures implements SignatureService {
         longestExtension = bytes;
     }
 
+    /** From now on a rotation is pending, and has the state with which this future completes. Nothing signs with its key. */
+    public void rotate(ConsensusPublicKey next, CompletableFuture<RotationState> state) {
+        rotation = state;
+        nextKey = Optional.of(next);
+    }
+
     @Override
     public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return keyLoaded ? Optional.of(key) : Optional.empty();
+        return rotation.getNow(null) == RotationState.DONE ? nextKey : Optional.of(key).filter(own -> keyLoaded);
+    }
+
+    @Override
+    public Optional<ConsensusPublicKey> nextKey(String chainId) {
+        return nextKey;
+    }
+
+    @Override
+    public CompletableFuture<RotationState> followRotation(KeyId next) {
+        return rotation;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.signer.signing.leader.RotationState;
 import static io.raftkms.signer.signing.leader.Requests.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -103,6 +104,16 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
 
         assertThat(ForwardCodec.decodeResult(garbage)).isInstanceOf(SignatureResult.Unanswered.class);
         assertThat(told).isEmpty();
+    }
+
+    @Test
+    void onlyARelayOfTheChainMayAskWhereItsRotationIs() throws Exception {
+        byte[] question = ForwardCodec.encodeRotationQuestion(new KeyId(CHAIN, KEY));
+
+        assertThat(ForwardCodec.decodeRotation(requests.sign(relay("node", CHAIN), question, HoldLimits.HOLD).get()))
+                .contains(RotationState.NOT_DUE);
+        assertRefused(requests.sign(relay("node", "other-chain"), question, HoldLimits.HOLD), ReasonCode.RELAY_LACKS_CHAIN.because("node", CHAIN));
+        assertRefused(requests.sign(relay("stolen", CHAIN), question, HoldLimits.HOLD), ReasonCode.RELAY_REVOKED.because("relay stolen is revoked"));
     }
 
     private static void assertRefused(CompletableFuture<byte[]> reply, Reason reason) throws Exception {

@@ -1,5 +1,7 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.signing.leader.RotationState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -108,6 +110,33 @@ class RequestHandlerTest {
         assertThat(owner.endings).containsExactly(CloseReason.VIOLATION);
         assertThat(channel.<Object>readOutbound()).isNull();
         assertThat(owner.outcomes).containsExactly(RequestOutcome.SILENT);
+    }
+
+    @Test
+    void requestForThePublicKeyWaitsForAPendingRotationAndVotesDoNot() {
+        ConsensusPublicKey next = ConsensusPublicKey.ofHex("22".repeat(32));
+        CompletableFuture<RotationState> state = new CompletableFuture<>();
+        signatures.rotate(next, state);
+        channel.writeInbound(Requests.request(Requests.prevote(1)));
+        assertThat(channel.<byte[]>readOutbound()).isNotNull();
+
+        channel.writeInbound(new PrivvalRequest.PubKey(Requests.CHAIN));
+        assertThat(channel.<Object>readOutbound()).isNull();
+        state.complete(RotationState.DONE);
+        channel.runPendingTasks();
+
+        assertThat(channel.<byte[]>readOutbound()).isEqualTo(ReplyCodec.pubKey(next));
+    }
+
+    @Test
+    void nodeNeverGetsTheOldKeyWhileARotationIsDueButNotCommitted() {
+        signatures.rotate(ConsensusPublicKey.ofHex("22".repeat(32)), CompletableFuture.completedFuture(RotationState.DUE));
+
+        channel.writeInbound(new PrivvalRequest.PubKey(Requests.CHAIN));
+        channel.runPendingTasks();
+
+        assertThat(channel.<Object>readOutbound()).isNull();
+        assertThat(owner.endings).containsExactly(CloseReason.SILENCE);
     }
 
     @Test
