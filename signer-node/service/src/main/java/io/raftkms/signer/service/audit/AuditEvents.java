@@ -104,8 +104,16 @@ final class AuditEvents {
             }
             // Also fit for commands that later versions add: the encoded entry is complete, and the text says most of
             // it.
+            if (command instanceof Command.OnKey onKey) {
+                key(fields, onKey.key());
+            }
+            if (command instanceof Command.Rotate rotate) {
+                fields.put("successor", name(rotate.successor()));
+            } else if (command instanceof Command.Define define) {
+                // The first line is the statement, and the second its signature.
+                fields.put("definition", text(define.signed().toStringUtf8().split("\n", 2)[0]));
+            }
             if (command instanceof Command.Enrol enrol) {
-                key(fields, enrol.key());
                 fields.put("enrolment", enrol.enrolment() + (enrol.paused() ? ", paused" : ""));
             } else {
                 fields.put("text", text(plain(command)));
@@ -344,11 +352,11 @@ final class AuditEvents {
     }
 
     private static void key(ObjectNode to, KeyId key) {
-        to.put("chain", key.chainId())
-                .put(
-                        "key",
-                        key.publicKey().type().wireName() + ":"
-                                + hex(key.publicKey().bytes()));
+        to.put("chain", key.chainId()).put("key", name(key.publicKey()));
+    }
+
+    private static String name(ConsensusPublicKey key) {
+        return key.type().wireName() + ":" + hex(key.bytes());
     }
 
     /** The link that asked. Copies of a relay have the same name, so the line also says which one it was. */
