@@ -8,6 +8,7 @@ import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.cli.home.CertificateAuthority;
 import io.raftkms.signer.cli.home.Credential;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.export.StatementSigner;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,7 +36,8 @@ class SalvagedDefinitionsTest {
             false,
             false,
             false,
-            false, null);
+            false,
+            null);
     private static final ChainDefinition GONE = IN_USE.withRemoved(true);
 
     private final SecureRandom random = new SecureRandom();
@@ -96,7 +98,7 @@ class SalvagedDefinitionsTest {
                 Instant.now().toString(),
                 chain,
                 null);
-        return SignedDefinition.sign(statement, credential.certificate(), credential.key(), random)
+        return SignedDefinition.sign(statement, new StatementSigner(credential.certificate(), credential.key(), random))
                 .bytes();
     }
 

@@ -13,6 +13,9 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -32,6 +35,7 @@ public final class AcceptedDefinitions {
 
     private final Path directory;
     private final Map<String, SignedDefinition> byName = new ConcurrentSkipListMap<>();
+    private volatile SortedMap<String, ChainDefinition> chains = Collections.emptySortedMap();
 
     private AcceptedDefinitions(Path directory) {
         this.directory = directory;
@@ -47,16 +51,12 @@ public final class AcceptedDefinitions {
                 LOG.warn("cannot list {}: {}", data.definitions(), PlainCause.of(e));
             }
         }
+        accepted.listChains();
         return accepted;
     }
 
-    /** All chains by id, also removed ones. */
+    /** All chains by id, also removed ones. The map never changes; a later call returns a newer one. */
     public SortedMap<String, ChainDefinition> chains() {
-        SortedMap<String, ChainDefinition> chains = new TreeMap<>();
-        byName.values().stream()
-                .map(one -> one.statement().chain())
-                .filter(Objects::nonNull)
-                .forEach(chain -> chains.put(chain.id(), chain));
         return chains;
     }
 
@@ -84,14 +84,46 @@ public final class AcceptedDefinitions {
         return Optional.ofNullable(byName.get(name));
     }
 
-    /** The definition counts only when it is on disk. */
-    void store(SignedDefinition definition) throws IOException {
-        String name = definition.statement().name();
-        if (!Files.isDirectory(directory)) {
-            DurableFiles.createDirectory(directory);
+    /**
+     * A definition counts only when it is on disk. One that cannot be written does not hold up the others.
+     *
+     * @return the failures, by name
+     */
+    Map<String, IOException> store(List<SignedDefinition> definitions) {
+        Map<String, IOException> failures = new HashMap<>();
+        Map<String, SignedDefinition> written = new HashMap<>();
+        for (SignedDefinition definition : definitions) {
+            String name = definition.statement().name();
+            try {
+                if (!Files.isDirectory(directory)) {
+                    DurableFiles.createDirectory(directory);
+                }
+                DurableFiles.replaceUnforced(
+                        directory.resolve(name), definition.bytes().toByteArray());
+                written.put(name, definition);
+            } catch (IOException e) {
+                failures.put(name, e);
+            }
         }
-        DurableFiles.replace(directory.resolve(name), definition.bytes().toByteArray());
-        byName.put(name, definition);
+        try {
+            if (!written.isEmpty()) {
+                DurableFiles.forceDirectory(directory);
+                byName.putAll(written);
+                listChains();
+            }
+        } catch (IOException e) {
+            written.keySet().forEach(name -> failures.put(name, e));
+        }
+        return failures;
+    }
+
+    private void listChains() {
+        SortedMap<String, ChainDefinition> all = new TreeMap<>();
+        byName.values().stream()
+                .map(one -> one.statement().chain())
+                .filter(Objects::nonNull)
+                .forEach(chain -> all.put(chain.id(), chain));
+        chains = Collections.unmodifiableSortedMap(all);
     }
 
     private void readFile(Path file) {

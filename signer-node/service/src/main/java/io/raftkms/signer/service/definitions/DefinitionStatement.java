@@ -2,7 +2,6 @@ package io.raftkms.signer.service.definitions;
 
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.RelayDefinition;
-import java.util.Objects;
 
 /**
  * What a member signs: the definition of either a chain or a relay. A field that this program does not know makes the
@@ -23,6 +22,9 @@ public record DefinitionStatement(
         ChainDefinition chain,
         RelayDefinition relay) {
     static final String FORMAT = "raftkms definition 1";
+
+    /** What is defined; exactly one of the two is not null. */
+    record Content(ChainDefinition chain, RelayDefinition relay) {}
 
     public DefinitionStatement {
         if (!FORMAT.equals(format)
@@ -46,7 +48,11 @@ public record DefinitionStatement(
 
     /** Whether this is the same definition, apart from who has signed it and when. */
     boolean isSameAs(DefinitionStatement other) {
-        return number == other.number && Objects.equals(chain, other.chain) && Objects.equals(relay, other.relay);
+        return number == other.number && content().equals(other.content());
+    }
+
+    Content content() {
+        return new Content(chain, relay);
     }
 
     /** The name under which the ledger keeps it. */

@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.definitions;
 
-import io.raftkms.consensus.MemberFaultException;
-import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
@@ -9,16 +7,17 @@ import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
-import io.raftkms.consensus.tls.PemFiles;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.calls.PeerCalls;
 import io.raftkms.signer.service.calls.PeerCalls.DefineReply;
+import io.raftkms.signer.service.definitions.DefinitionStatement.Content;
+import io.raftkms.signer.service.export.StatementSigner;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -54,22 +53,32 @@ final class DefinitionWriter {
         });
     }
 
+    /** Reads this member's certificate and key. */
+    StatementSigner signer() {
+        try {
+            return StatementSigner.read(
+                    settings.tls().certificate(), settings.tls().key(), random);
+        } catch (GeneralSecurityException e) {
+            throw cannotSign(e);
+        }
+    }
+
     /**
-     * Signs a new definition; exactly one of chain and relay is not null. Its number is at least the next log index, so it is
-     * also above that of a definition that this member has not accepted.
+     * Signs a new definition. Its number is at least the next log index, so it is also above that of a definition that
+     * this member has not accepted.
      */
-    SignedDefinition sign(Optional<SignedDefinition> accepted, ChainDefinition chain, RelayDefinition relay) {
+    SignedDefinition sign(Optional<SignedDefinition> accepted, Content content, StatementSigner signer) {
         long basedOn = accepted.map(one -> one.statement().number()).orElse(0L);
-        return sign(1 + Math.max(basedOn, member.status().appliedIndex()), basedOn, chain, relay);
+        return sign(1 + Math.max(basedOn, member.status().appliedIndex()), basedOn, content, signer);
     }
 
     /** Keeps the number, so that this can never make an old definition the newest. */
-    SignedDefinition signAgain(SignedDefinition definition) {
+    SignedDefinition signAgain(SignedDefinition definition, StatementSigner signer) {
         DefinitionStatement same = definition.statement();
-        return sign(same.number(), same.basedOn(), same.chain(), same.relay());
+        return sign(same.number(), same.basedOn(), same.content(), signer);
     }
 
-    private SignedDefinition sign(long number, long basedOn, ChainDefinition chain, RelayDefinition relay) {
+    private SignedDefinition sign(long number, long basedOn, Content content, StatementSigner signer) {
         DefinitionStatement statement = new DefinitionStatement(
                 DefinitionStatement.FORMAT,
                 settings.clusterId(),
@@ -77,37 +86,48 @@ final class DefinitionWriter {
                 basedOn,
                 member.self().toString(),
                 clock.instant().toString(),
-                chain,
-                relay);
+                content.chain(),
+                content.relay());
         try {
-            // Read anew every time, since certificates are renewed while the member runs.
-            return SignedDefinition.sign(
-                    statement,
-                    PemFiles.certificates(settings.tls().certificate()).get(0),
-                    PemFiles.privateKey(settings.tls().key()),
-                    random);
-        } catch (MemberFaultException | GeneralSecurityException | IOException | IllegalArgumentException e) {
-            throw new CommandException(
-                    MessageCode.TLS_INVALID,
-                    "this member cannot sign a definition with its TLS key: " + e.getMessage(),
-                    e);
+            return SignedDefinition.sign(statement, signer);
+        } catch (GeneralSecurityException | IOException | IllegalArgumentException e) {
+            throw cannotSign(e);
         }
     }
 
-    /** Not taken also means that there is no leader, or that the outcome is unknown. */
-    DefineReply send(SignedDefinition definition, long replaces) throws InterruptedException {
-        Command.Define command = new Command.Define(definition.statement().name(), replaces, definition.bytes());
-        Optional<MemberId> leader = member.leadership().leader();
-        if (leader.isEmpty()) {
-            return DefineReply.NOT_TAKEN;
+    private static CommandException cannotSign(Exception cause) {
+        return new CommandException(
+                MessageCode.TLS_INVALID,
+                "this member cannot sign a definition with its TLS key: " + cause.getMessage(),
+                cause);
+    }
+
+    /**
+     * Sends all commands before it waits for the first reply, so that they share the fsyncs of the log.
+     *
+     * @return the reply to each command. Not taken also means that there is no leader, or that the outcome is unknown
+     */
+    List<DefineReply> send(List<Command.Define> commands) throws InterruptedException {
+        List<CompletableFuture<DefineReply>> asked =
+                commands.stream().map(this::ask).toList();
+        long deadline = System.nanoTime() + CALL.toNanos();
+        List<DefineReply> replies = new ArrayList<>();
+        for (CompletableFuture<DefineReply> reply : asked) {
+            try {
+                replies.add(reply.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
+            } catch (ExecutionException | TimeoutException lost) {
+                replies.add(DefineReply.NOT_TAKEN);
+            }
         }
-        CompletableFuture<DefineReply> reply = leader.get().equals(member.self())
-                ? append(member, command)
-                : PeerCalls.DEFINE.ask(member, leader.get(), command, CALL);
-        try {
-            return reply.get(CALL.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException | TimeoutException lost) {
-            return DefineReply.NOT_TAKEN;
-        }
+        return replies;
+    }
+
+    private CompletableFuture<DefineReply> ask(Command.Define command) {
+        return member.leadership()
+                .leader()
+                .map(leader -> leader.equals(member.self())
+                        ? append(member, command)
+                        : PeerCalls.DEFINE.ask(member, leader, command, CALL))
+                .orElseGet(() -> CompletableFuture.completedFuture(DefineReply.NOT_TAKEN));
     }
 }

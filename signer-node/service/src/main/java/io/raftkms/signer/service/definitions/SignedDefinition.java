@@ -1,13 +1,13 @@
 package io.raftkms.signer.service.definitions;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.service.export.SignedStatement;
+import io.raftkms.signer.service.export.StatementSigner;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.SecureRandom;
-import java.security.cert.X509Certificate;
+import java.util.Optional;
 
 /** A definition with an intact signature. Whether its signer may define anything is for {@link DefinitionTrust} to say. */
 public record SignedDefinition(ByteString bytes, SignedStatement envelope, DefinitionStatement statement) {
@@ -26,10 +26,18 @@ public record SignedDefinition(ByteString bytes, SignedStatement envelope, Defin
         }
     }
 
-    static SignedDefinition sign(
-            DefinitionStatement statement, X509Certificate certificate, PrivateKey key, SecureRandom random)
+    static SignedDefinition sign(DefinitionStatement statement, StatementSigner signer)
             throws GeneralSecurityException, IOException {
-        return read(ByteString.copyFrom(
-                SignedStatement.sign(Json.STRICT.writeValueAsBytes(statement), certificate, key, random)));
+        return read(ByteString.copyFrom(signer.sign(Json.STRICT.writeValueAsBytes(statement))));
+    }
+
+    /** Whether the other is the same definition, apart from who has signed it and when. */
+    boolean isSameAs(Optional<SignedDefinition> other) {
+        return other.filter(one -> one.statement.isSameAs(statement)).isPresent();
+    }
+
+    /** The command that puts this definition in the place of the ledger's definition with that log index; 0 for none. */
+    Command.Define replacing(long index) {
+        return new Command.Define(statement.name(), index, bytes);
     }
 }

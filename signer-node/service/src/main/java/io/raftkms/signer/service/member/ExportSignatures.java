@@ -1,14 +1,13 @@
 package io.raftkms.signer.service.member;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.signer.config.TlsSettings;
 import io.raftkms.signer.service.admin.BundleSigner;
 import io.raftkms.signer.service.admin.MarkSigner;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
+import io.raftkms.signer.service.export.StatementSigner;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -30,14 +29,8 @@ record ExportSignatures(MemberKeys keys, TlsSettings tls, SecureRandom random) i
                         CompletableFuture.failedFuture(new KeyUnusableException("this member has no such key", null)));
     }
 
-    /** Reads the files anew every time, since certificates are renewed while the member runs. */
     @Override
     public byte[] signed(Bundle bundle) throws GeneralSecurityException {
-        try {
-            return SignedBundle.sign(
-                    bundle, PemFiles.certificates(tls.certificate()).get(0), PemFiles.privateKey(tls.key()), random);
-        } catch (MemberFaultException e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
-        }
+        return SignedBundle.sign(bundle, StatementSigner.read(tls.certificate(), tls.key(), random));
     }
 }
