@@ -11,6 +11,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.FileChain;
 import io.raftkms.signer.service.api.FileChainsReport;
 import io.raftkms.signer.service.calls.AdminRoute;
@@ -110,7 +111,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             confirmWithoutSilentMembers(files);
             if (!dryRun()) {
                 cluster.upgradeIfDue();
-                moving.forEach(chain -> cluster.define(null, chain));
+                cluster.defineAll(
+                        moving.stream().map(chain -> new Change(null, chain)).toList());
             }
         }
         return new Result(dryRun(), adopted, refused);

@@ -10,7 +10,10 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.ChainsFile;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
+import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.api.DefineChainsRequest;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +24,6 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.raftkms.signer.service.api.ChainDraft;
 
 /** {@code raftkms chain apply}. It checks the whole file before it changes the first chain. */
 @Command(
@@ -99,7 +101,9 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                     .require("yes", "Type yes to apply these changes: ", "yes");
         }
         cluster.upgradeIfDue();
-        plan.changes().forEach(change -> cluster.define(change.before(), change.chain()));
+        cluster.defineAll(plan.changes().stream()
+                .map(change -> new DefineChainsRequest.Change(change.before(), change.chain()))
+                .toList());
         return plan;
     }
 
@@ -136,11 +140,30 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
             Optional<ChainDefinition> present = known.definition(chain.id());
             if (present.filter(ChainDefinition::removed).isPresent()) {
                 removed.add(chain.id());
-            } else if (!present.equals(Optional.of(chain))) {
-                pending.add(chain);
+                continue;
+            }
+            ChainDefinition next =
+                    present.map(before -> keepingRotation(before, chain)).orElse(chain);
+            if (!present.equals(Optional.of(next))) {
+                pending.add(next);
             }
         }
         return new Result(dryRun(), ordered(pending, known), notInFile, removed);
+    }
+
+    /** The file does not name a pending rotation. A chain with another key is left as it is, and refused later. */
+    private static ChainDefinition keepingRotation(ChainDefinition present, ChainDefinition inFile) {
+        if (present.next() == null || !ChainChanges.hasSameKey(present, inFile)) {
+            return inFile;
+        }
+        try {
+            return new ChainDraft(inFile).next(present.next()).definition();
+        } catch (IllegalArgumentException e) {
+            throw new CommandException(
+                    MessageCode.DEFINITION_REFUSED,
+                    "the settings of " + inFile.id() + " do not fit the key of its pending rotation: " + e.getMessage(),
+                    "Correct the file, and run this command again.");
+        }
     }
 
     /** A chain that takes over the node of another chain comes after the change that frees the node. */

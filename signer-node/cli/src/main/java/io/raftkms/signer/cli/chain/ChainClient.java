@@ -4,19 +4,29 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.service.admin.ChainChanges;
+import io.raftkms.signer.service.admin.DefinitionCommands;
+import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefineChainsRequest;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Reads and changes the cluster's definitions through a running member. Every method fails with {@link CommandException}. */
 public final class ChainClient {
     private static final Duration UPGRADE_WAIT = Duration.ofSeconds(10);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
+    /** Half of the longest request that a member takes; enough for about 150 changes. */
+    private static final int CALL_BYTES = 128 * 1024;
 
     private final MemberConnection connection;
     private final boolean dryRun;
@@ -62,6 +72,40 @@ public final class ChainClient {
      */
     public boolean define(ChainDefinition expected, ChainDefinition wanted) {
         return dryRun ? check(expected, wanted) : send(expected, wanted, false);
+    }
+
+    /**
+     * Changes several chains with few calls, and returns when the asked member has applied all changes. Does nothing in a
+     * dry run. After a failure, some of the chains may be changed.
+     *
+     * @param changes each of another chain. A change that takes the node of another chain comes after the change that
+     *     frees the node
+     */
+    public void defineAll(List<Change> changes) {
+        if (!dryRun) {
+            inCalls(changes).forEach(call -> connection.call(AdminRoute.DEFINE_CHAINS, new DefineChainsRequest(call)));
+        }
+    }
+
+    /** The changes of one call take effect in any order, so a node is never freed and taken in the same call. */
+    static List<List<Change>> inCalls(List<Change> changes) {
+        List<List<Change>> calls = new ArrayList<>();
+        Set<String> freed = new HashSet<>();
+        int bytes = 0;
+        for (Change change : changes) {
+            int size = AdminJson.bytes(change).length;
+            if (calls.isEmpty()
+                    || bytes + size > CALL_BYTES
+                    || ChainChanges.nodes(change.wanted()).stream().anyMatch(freed::contains)) {
+                calls.add(new ArrayList<>());
+                freed.clear();
+                bytes = 0;
+            }
+            calls.get(calls.size() - 1).add(change);
+            freed.addAll(DefinitionCommands.nodesOnlyOf(change.expected(), change.wanted()));
+            bytes += size;
+        }
+        return calls;
     }
 
     /** As {@link #define}, but changes nothing. Call it before a step that is hard to undo. */

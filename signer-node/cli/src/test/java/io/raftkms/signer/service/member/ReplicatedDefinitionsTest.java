@@ -1,20 +1,45 @@
 package io.raftkms.signer.service.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.GroupConfiguration;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.consensus.cluster.GroupChange;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.Definition;
+import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.signer.cli.Program;
+import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.definitions.DefinitionStatement;
 import io.raftkms.signer.service.definitions.Definitions;
+import io.raftkms.signer.service.definitions.SignedDefinition;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +47,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Real members replicate, verify and keep definitions. The leader stands in for a witness that forges log entries. */
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class ReplicatedDefinitionsTest {
+    private static final ChainDefinition.NextKey NEXT = new ChainDefinition.NextKey(
+            SecretSeed.random(new SecureRandom()).publicKey().hex(), null);
+
     @TempDir
     private Path directory;
 
@@ -45,7 +73,8 @@ class ReplicatedDefinitionsTest {
                     false,
                     false,
                     false,
-                    false, null);
+                    false,
+                    null);
             ChainDefinition second = first.withRemoved(true);
 
             assertThat(asked.changeChain("c-2", none -> first)).isTrue();
@@ -76,6 +105,123 @@ class ReplicatedDefinitionsTest {
         }
     }
 
+    @Test
+    void manyChainsChangeTogetherAndAreSignedAgainWhenTheirSignerIsRemoved() throws Exception {
+        try (TestMembers members = new TestMembers(directory, 3, List.of())) {
+            members.start(members.names());
+            members.finalizeUpgrade();
+            List<String> others = new ArrayList<>(members.names());
+            others.remove(members.leader());
+            String signer = others.get(0);
+            Definitions asked = members.member(signer).definitions();
+            Map<String, Function<Optional<ChainDefinition>, ChainDefinition>> changes = new HashMap<>();
+            for (String id : List.of("c-1", "c-2", "c-3")) {
+                ChainDraft draft = new ChainDraft(id, members.key().publicKey().hex(), null).maxHeight(7L);
+                changes.put(
+                        id, none -> draft.next(id.equals("c-2") ? NEXT : null).definition());
+            }
+
+            // A file that cannot be written holds up neither the other chains nor, once it can be, its own.
+            Path inTheWay = Files.createDirectories(
+                    members.configuration(signer).dataDirectory().resolve("definitions/chain.c-1/in-the-way"));
+            assertThatThrownBy(() -> asked.changeChains(changes))
+                    .hasMessageContaining("writing it to data/definitions");
+            soon().untilAsserted(() -> assertThat(asked.accepted().chains()).containsOnlyKeys("c-2", "c-3"));
+            Files.delete(inTheWay);
+            Files.delete(inTheWay.getParent());
+            awaitOnAll(members, one -> assertThat(one.accepted().chains()).hasSize(3));
+            awaitOnAll(members, one -> assertThat(one.warnings()).isEmpty());
+
+            Path file = directory.resolve("chains.toml");
+            Files.writeString(file, run(members, signer, "chain export").replace("\"7\"", "\"8\""));
+            assertThat(run(members, signer, "chain apply --yes " + file)).contains("Changed 3 chains.");
+            Map<String, ChainDefinition> applied = asked.accepted().chains();
+            assertThat(applied.values()).allMatch(chain -> chain.maxHeight() == 8);
+            assertThat(applied.get("c-2").next()).isEqualTo(NEXT);
+            members.awaitEqualLedgers();
+            List<DefinitionStatement> first = statements(members);
+
+            join(members, "d"); // A cluster keeps at least three voters.
+            members.stop(signer);
+            MemberId removed =
+                    members.configuration(signer).cluster().orElseThrow().self().id();
+            assertThat(first).allMatch(one -> one.member().equals(removed.toString()));
+            changeGroup(
+                    members,
+                    new GroupChange.Remove(removed),
+                    group -> group.find(removed).isEmpty());
+            soon().untilAsserted(() -> assertThat(statements(members))
+                    .noneMatch(one -> one.member().equals(removed.toString())));
+            assertThat(statements(members))
+                    .usingRecursiveFieldByFieldElementComparatorIgnoringFields("member", "madeAt")
+                    .isEqualTo(first);
+
+            join(members, "e");
+            soon().untilAsserted(() -> {
+                assertThat(members.member("e").definitions().accepted().chains())
+                        .isEqualTo(applied);
+                assertThat(members.member("e").definitions().warnings()).isEmpty();
+            });
+        }
+    }
+
+    private void join(TestMembers members, String name) throws Exception {
+        List<Integer> ports = FreePorts.take(3);
+        Path homes = directory.resolve("cluster");
+        run(
+                members,
+                members.leader(),
+                "cluster add %s=127.0.0.1:%d,%d,http=%d --ca %s --out %s"
+                        .formatted(
+                                name,
+                                ports.get(0),
+                                ports.get(1),
+                                ports.get(2),
+                                homes.resolve("ca"),
+                                homes.resolve(name)));
+        Path key = members.configuration(members.leader()).keyFiles().get(0).path();
+        Files.copy(key, members.configuration(name).keyFiles().get(0).path(), StandardCopyOption.COPY_ATTRIBUTES);
+        members.start(List.of(name));
+        MemberSettings.Member joiner =
+                members.member(name).member().group().named(name).orElseThrow();
+        changeGroup(members, new GroupChange.Add(joiner), group -> group.isVoterWithKeys(joiner.id()));
+    }
+
+    /** Repeats the change until it is committed: on a busy machine, leadership can move meanwhile. */
+    private static void changeGroup(TestMembers members, GroupChange change, Predicate<GroupConfiguration> done) {
+        soon().ignoreExceptionsInstanceOf(ExecutionException.class).until(() -> {
+            ClusterMember leader = members.member(members.leader()).member();
+            if (!done.test(leader.group())) {
+                leader.changeGroup(change, leader.group(), Duration.ofSeconds(10))
+                        .get();
+            }
+            return leader.group().settled() && done.test(leader.group());
+        });
+    }
+
+    private static List<DefinitionStatement> statements(TestMembers members) {
+        return members.member(members.leader()).member().ledger().definitions().values().stream()
+                .map(entry -> SignedDefinition.read(entry.signed()).statement())
+                .toList();
+    }
+
+    private String run(TestMembers members, String on, String line) {
+        String[] words = (line + " -c " + members.configuration(on).file()).split(" ");
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        int exitCode = Program.commandLine(
+                        new Environment(Clock.systemUTC(), new SecureRandom(), Map.of(), directory), words)
+                .setOut(new PrintWriter(out))
+                .setErr(new PrintWriter(err))
+                .execute(words);
+        assertThat(exitCode).as("%s%n%s%s", line, out, err).isZero();
+        return out.toString();
+    }
+
+    private static ConditionFactory soon() {
+        return Awaitility.await().atMost(Duration.ofSeconds(30));
+    }
+
     private static Definition inLedger(TestMembers members) {
         return members.member(members.leader()).member().ledger().definitions().get("chain.c-2");
     }
@@ -85,9 +231,7 @@ class ReplicatedDefinitionsTest {
     }
 
     private static void awaitOnAll(TestMembers members, Consumer<Definitions> check) {
-        Awaitility.await()
-                .atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> members.names()
-                        .forEach(name -> check.accept(members.member(name).definitions())));
+        soon().untilAsserted(() -> members.names()
+                .forEach(name -> check.accept(members.member(name).definitions())));
     }
 }

@@ -8,16 +8,22 @@ import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.DefineChainReport;
 import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.Definitions;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
-/** Reads and changes the definitions of chains, on any member: {@link AdminRoute#DEFINITIONS} and {@link AdminRoute#DEFINE_CHAIN}. */
+/** Reads and changes the definitions of chains, on any member: {@link AdminRoute#DEFINITIONS}, {@link AdminRoute#DEFINE_CHAIN} and {@link AdminRoute#DEFINE_CHAINS}. */
 public final class DefinitionCommands implements RouteGroup {
     private final ClusterMember member;
     private final Definitions definitions;
@@ -36,6 +42,10 @@ public final class DefinitionCommands implements RouteGroup {
                 router,
                 AdminRoute.DEFINE_CHAIN,
                 request -> CompletableFuture.supplyAsync(() -> define(request), blocking));
+        AdminRoutes.post(
+                router,
+                AdminRoute.DEFINE_CHAINS,
+                request -> CompletableFuture.supplyAsync(() -> defineAll(request.changes()), blocking));
     }
 
     private DefinitionsReport report() {
@@ -47,27 +57,51 @@ public final class DefinitionCommands implements RouteGroup {
                         && ledger.keys().isEmpty());
     }
 
-    /** One change at a time, so that two commands on this member cannot take the same port. */
-    private synchronized DefineChainReport define(DefineChainRequest request) {
-        String id = request.wanted().id();
+    private DefineChainReport define(DefineChainRequest request) {
+        Change change = new Change(request.expected(), request.wanted());
         if (!request.dryRun()) {
-            return new DefineChainReport(definitions.changeChain(id, present -> checked(present, request)));
+            return defineAll(List.of(change));
         }
         definitions.requireChangeable();
-        Optional<ChainDefinition> present = definitions.accepted().chain(id);
-        return new DefineChainReport(!present.equals(Optional.of(checked(present, request))));
+        Optional<ChainDefinition> present =
+                definitions.accepted().chain(change.wanted().id());
+        return new DefineChainReport(!present.equals(Optional.of(checked(present, change))));
+    }
+
+    /** One request at a time, so that two commands on this member cannot take the same port. */
+    private synchronized DefineChainReport defineAll(List<Change> changes) {
+        Map<String, String> takenBy = new HashMap<>();
+        Map<String, Function<Optional<ChainDefinition>, ChainDefinition>> byId = new LinkedHashMap<>();
+        for (Change change : changes) {
+            String id = change.wanted().id();
+            for (String node : nodesOnlyOf(change.wanted(), change.expected())) {
+                String owner = takenBy.computeIfAbsent(node, free -> id);
+                if (!owner.equals(id)) {
+                    throw ChainChanges.nodeInUse(node, owner);
+                }
+            }
+            byId.put(id, present -> checked(present, change));
+        }
+        return new DefineChainReport(definitions.changeChains(byId));
+    }
+
+    /** The nodes that one definition of a chain has and the other lacks; null stands for no definition. */
+    public static List<String> nodesOnlyOf(ChainDefinition one, ChainDefinition other) {
+        List<String> nodes = new ArrayList<>(one == null ? List.of() : ChainChanges.nodes(one));
+        nodes.removeAll(other == null ? List.of() : ChainChanges.nodes(other));
+        return nodes;
     }
 
     /** A request that was carried out already passes, so a caller can repeat it when the answer was lost. */
-    private ChainDefinition checked(Optional<ChainDefinition> present, DefineChainRequest request) {
-        ChainDefinition wanted = request.wanted();
-        if (!present.equals(Optional.ofNullable(request.expected())) && !present.equals(Optional.of(wanted))) {
+    private ChainDefinition checked(Optional<ChainDefinition> present, Change change) {
+        ChainDefinition wanted = change.wanted();
+        if (!present.equals(Optional.ofNullable(change.expected())) && !present.equals(Optional.of(wanted))) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     "another command has changed " + wanted.id() + " in the meantime",
                     "Run this command again.");
         }
-        ChainChanges.requireAllowed(definitions.accepted().chains().values(), wanted);
+        ChainChanges.requireAllowed(definitions.accepted().chains().values(), wanted, member.ledger());
         return wanted;
     }
 }
