@@ -5,6 +5,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
@@ -19,6 +21,7 @@ import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioDomainSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.unix.DomainSocketAddress;
+import io.netty.util.NetUtil;
 import io.raftkms.protocol.secretconnection.EphemeralKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.secretconnection.SecretConnection;
@@ -55,6 +58,8 @@ public final class Dialer {
     private final Transport transport;
     private final Executor resolver;
     private final SecureRandom random;
+    /** The node's host, if it is written as an IPv4 address. That needs no look-up, and so no other thread. */
+    private final Optional<InetAddress> literal;
     /** Addresses that were dialled before, the most recent one last. */
     private final List<InetAddress> dialled = new ArrayList<>();
 
@@ -76,6 +81,9 @@ public final class Dialer {
         this.transport = transport;
         this.resolver = resolver;
         this.random = random;
+        this.literal = settings.address() instanceof ValidatorAddress.Tcp tcp && NetUtil.isValidIpV4Address(tcp.host())
+                ? Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(tcp.host()))
+                : Optional.empty();
     }
 
     /**
@@ -92,7 +100,7 @@ public final class Dialer {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (settings.address() instanceof ValidatorAddress.Tcp tcp) {
-                            channel.pipeline().addLast(encryption(tcp));
+                            channel.pipeline().addLast(new EncryptWhenConnected(tcp));
                         }
                         channel.pipeline().addLast(requests.codec()).addLast(requests);
                     }
@@ -102,6 +110,9 @@ public final class Dialer {
         }
         ValidatorAddress.Tcp tcp = (ValidatorAddress.Tcp) settings.address();
         transport.commonTcp(bootstrap);
+        if (literal.isPresent()) {
+            return connect(bootstrap, new InetSocketAddress(next(List.of(literal.get())), tcp.port()));
+        }
         return member.hosts()
                 .of(tcp.host(), resolver)
                 .thenComposeAsync(
@@ -110,6 +121,25 @@ public final class Dialer {
                             return connect(bootstrap, new InetSocketAddress(next(addresses), tcp.port()));
                         },
                         loop);
+    }
+
+    /**
+     * Puts the encryption in its own place when the connection is established. The leader dials an absent node ten times
+     * a second, and an ephemeral key costs more than all the rest of a refused attempt.
+     */
+    private final class EncryptWhenConnected extends ChannelInboundHandlerAdapter {
+        private final ValidatorAddress.Tcp address;
+
+        EncryptWhenConnected(ValidatorAddress.Tcp address) {
+            this.address = address;
+        }
+
+        @Override
+        public void channelActive(ChannelHandlerContext ctx) {
+            ctx.pipeline().addAfter(ctx.name(), null, encryption(address));
+            ctx.fireChannelActive();
+            ctx.pipeline().remove(this);
+        }
     }
 
     private ChannelHandler encryption(ValidatorAddress.Tcp address) {
