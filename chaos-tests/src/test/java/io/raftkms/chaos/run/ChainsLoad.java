@@ -47,14 +47,18 @@ final class ChainsLoad implements AutoCloseable {
         return nodes.size();
     }
 
-    /** Waits for every node's signer, and signs at least this many heights back to back. */
-    void warmUp(int count) throws InterruptedException {
+    void awaitSigners() throws InterruptedException {
         for (SimulatedValidator node : nodes) {
             node.refreshPublicKey();
             if (node.publicKey() == null) {
                 throw new IllegalStateException("no member has answered the node of " + node.chainId());
             }
         }
+    }
+
+    /** Waits for every node's signer, and signs at least this many heights back to back. */
+    void warmUp(int count) throws InterruptedException {
+        awaitSigners();
         sign(Pace.backToBack(), done -> done < Math.max(count, CONFIRMING * nodes.size()));
     }
 
