@@ -30,12 +30,18 @@ public final class DurableFiles {
     private DurableFiles() {}
 
     public static void replace(Path file, byte[] content) throws IOException {
+        replaceUnforced(file, content);
+        forceDirectory(file.toAbsolutePath().getParent());
+    }
+
+    /** As {@link #replace}, but the old file can return until {@link #forceDirectory}, which several files can share. */
+    public static void replaceUnforced(Path file, byte[] content) throws IOException {
         Path temporary = temporary(file);
         try (FileOutputStream out = open(temporary)) {
             out.write(content);
             out.getFD().sync();
         }
-        moveIntoPlace(temporary, file);
+        Files.move(temporary, file, ATOMIC_MOVE, REPLACE_EXISTING);
     }
 
     /**

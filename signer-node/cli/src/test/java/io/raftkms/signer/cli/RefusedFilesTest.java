@@ -11,6 +11,7 @@ import io.raftkms.signer.cli.recovery.RecoveryFile;
 import io.raftkms.signer.cli.recovery.RecoveryRecord;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
+import io.raftkms.signer.service.export.StatementSigner;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +38,8 @@ class RefusedFilesTest {
                 directory.resolve("other.pem"), authority().credential().certificatePem());
         Credential member = authority.issue(MEMBER, "127.0.0.1", Duration.ofDays(730));
         Bundle bundle = Bundle.of("cluster-1", MEMBER.toString(), CommandRun.NOW, 42, LedgerState.EMPTY);
-        byte[] file = SignedBundle.sign(bundle, member.certificate(), member.key(), new SecureRandom());
+        byte[] file =
+                SignedBundle.sign(bundle, new StatementSigner(member.certificate(), member.key(), new SecureRandom()));
         Files.write(directory.resolve("bundle"), file);
         assertThat(verify("bundle", "ca.pem").exitCode()).isZero();
 

@@ -21,6 +21,7 @@ import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.export.Bundle;
 import io.raftkms.signer.service.export.SignedBundle;
+import io.raftkms.signer.service.export.StatementSigner;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.service.status.ClusterView;
@@ -63,7 +64,7 @@ class RecoveryFromABundleTest {
         Bundle bundle = Bundle.of("old-1", OWNER.toString(), CommandRun.NOW, 42, lost.ledger());
         Files.write(
                 directory.resolve("bundle.json"),
-                SignedBundle.sign(bundle, owner.certificate(), owner.key(), new SecureRandom()));
+                SignedBundle.sign(bundle, new StatementSigner(owner.certificate(), owner.key(), new SecureRandom())));
         Files.writeString(directory.resolve("ca.pem"), authority.credential().certificatePem());
     }
 

@@ -100,7 +100,7 @@ class SignedBundleTest {
     private byte[] signed(CertificateAuthority by, String clusterId, Instant at) throws Exception {
         Credential credential = by.issue(MEMBER, "127.0.0.1", Duration.ofDays(730));
         Bundle bundle = Bundle.of(clusterId, MEMBER.toString(), at, 42, ledger);
-        return SignedBundle.sign(bundle, credential.certificate(), credential.key(), random);
+        return SignedBundle.sign(bundle, new StatementSigner(credential.certificate(), credential.key(), random));
     }
 
     private CertificateAuthority authority(String clusterId) {

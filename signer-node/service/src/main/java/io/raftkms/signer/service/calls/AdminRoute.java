@@ -12,6 +12,7 @@ import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
 import io.raftkms.signer.service.api.DefineChainReport;
 import io.raftkms.signer.service.api.DefineChainRequest;
+import io.raftkms.signer.service.api.DefineChainsRequest;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.api.DrainReport;
 import io.raftkms.signer.service.api.EnrolRequest;
@@ -194,6 +195,10 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<DefineChainRequest, DefineChainReport> DEFINE_CHAIN =
             command("/v1/chains/define", DefineChainRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
 
+    /** As {@link #DEFINE_CHAIN}, for several chains. The member checks all changes before it makes the first. */
+    public static final AdminRoute<DefineChainsRequest, DefineChainReport> DEFINE_CHAINS =
+            command("/v1/chains/define-many", DefineChainsRequest.class, DefineChainReport.class, ForwardedBy.NOBODY);
+
     /** Changes nothing. */
     public static final AdminRoute<KeyHoldersRequest, KeyHoldersReport> KEY_HOLDERS =
             command("/v1/keys/holders", KeyHoldersRequest.class, KeyHoldersReport.class, ForwardedBy.NOBODY);
@@ -262,6 +267,7 @@ public record AdminRoute<Q, R>(
             DEFINITIONS,
             FILE_CHAINS,
             DEFINE_CHAIN,
+            DEFINE_CHAINS,
             KEY_HOLDERS,
             PUSH_KEYS,
             REFRESH_SHARES,

@@ -17,6 +17,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,8 @@ import java.util.concurrent.TimeoutException;
 /** Signs definitions with this member's TLS key, and has the leader append them to the log. Its methods block. */
 final class DefinitionWriter {
     private static final Duration CALL = Duration.ofSeconds(2);
+    /** The most entries that are under way. A reservation or a heartbeat may have to wait behind them. */
+    private static final int GROUP = 16;
 
     private final ClusterMember member;
     private final MemberSettings settings;
@@ -103,11 +106,25 @@ final class DefinitionWriter {
     }
 
     /**
-     * Sends all commands before it waits for the first reply, so that they share the fsyncs of the log.
+     * Sends the commands in groups, whose entries share the fsyncs of the log. It stops after a group of which none was
+     * taken, so that a slow leader gets no more work.
      *
      * @return the reply to each command. Not taken also means that there is no leader, or that the outcome is unknown
      */
     List<DefineReply> send(List<Command.Define> commands) throws InterruptedException {
+        List<DefineReply> replies = new ArrayList<>();
+        boolean progress = true;
+        while (progress && replies.size() < commands.size()) {
+            List<DefineReply> group =
+                    sendTogether(commands.subList(replies.size(), Math.min(replies.size() + GROUP, commands.size())));
+            replies.addAll(group);
+            progress = group.stream().anyMatch(DefineReply::taken);
+        }
+        replies.addAll(Collections.nCopies(commands.size() - replies.size(), DefineReply.NOT_TAKEN));
+        return replies;
+    }
+
+    private List<DefineReply> sendTogether(List<Command.Define> commands) throws InterruptedException {
         List<CompletableFuture<DefineReply>> asked =
                 commands.stream().map(this::ask).toList();
         long deadline = System.nanoTime() + CALL.toNanos();

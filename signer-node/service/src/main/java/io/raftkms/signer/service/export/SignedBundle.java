@@ -1,8 +1,6 @@
 package io.raftkms.signer.service.export;
 
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
-import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.util.List;
 
@@ -13,13 +11,9 @@ public final class SignedBundle {
 
     private SignedBundle() {}
 
-    /**
-     * @param key private key of the certificate: elliptic curve, RSA or Ed25519
-     * @return the content of the file
-     */
-    public static byte[] sign(Bundle bundle, X509Certificate certificate, PrivateKey key, SecureRandom random)
-            throws GeneralSecurityException {
-        return SignedStatement.sign(bundle.encoded(), certificate, key, random);
+    /** Returns the content of the file. */
+    public static byte[] sign(Bundle bundle, StatementSigner signer) throws GeneralSecurityException {
+        return signer.sign(bundle.encoded());
     }
 
     /**

@@ -44,6 +44,7 @@ class AdminRouteTest {
                 GET /v1/definitions Void DefinitionsReport SOCKET NOBODY
                 GET /v1/chains/in-files Void FileChainsReport SOCKET NOBODY
                 POST /v1/chains/define DefineChainRequest DefineChainReport SOCKET NOBODY
+                POST /v1/chains/define-many DefineChainsRequest DefineChainReport SOCKET NOBODY
                 POST /v1/keys/holders KeyHoldersRequest KeyHoldersReport SOCKET NOBODY
                 POST /v1/keys/push KeyPushRequest KeyPushReport SOCKET NOBODY
                 POST /v1/shares/refresh SharesRequest SharesReport SOCKET NOBODY
