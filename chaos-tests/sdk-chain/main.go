@@ -1,20 +1,17 @@
 // Command simd is a node of a test chain that jails and slashes as production chains do: it consists of the Cosmos SDK's own auth, bank,
 // staking, distribution, slashing and evidence modules. It has no x/gov and no x/upgrade; `start --halt-height` halts it for an upgrade.
-// .ci/nodes builds it, and chaos-tests/suites/year runs it.
+// .ci/nodes builds it, and the suites year, chains and rotation in chaos-tests/suites run it.
 package main
 
 import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 
-	"cosmossdk.io/client/v2/autocli"
 	"cosmossdk.io/core/appconfig"
 	"cosmossdk.io/depinject"
-	"cosmossdk.io/log"
-	_ "cosmossdk.io/x/evidence"
+	"cosmossdk.io/log/v2"
 	cmtcfg "github.com/cometbft/cometbft/config"
 	cmtproto "github.com/cometbft/cometbft/proto/tendermint/types"
 	dbm "github.com/cosmos/cosmos-db"
@@ -29,12 +26,12 @@ import (
 	servertypes "github.com/cosmos/cosmos-sdk/server/types"
 	"github.com/cosmos/cosmos-sdk/types/module"
 	_ "github.com/cosmos/cosmos-sdk/x/auth"
-	authcli "github.com/cosmos/cosmos-sdk/x/auth/client/cli"
 	_ "github.com/cosmos/cosmos-sdk/x/auth/tx/config"
 	authtypes "github.com/cosmos/cosmos-sdk/x/auth/types"
 	_ "github.com/cosmos/cosmos-sdk/x/bank"
 	_ "github.com/cosmos/cosmos-sdk/x/consensus"
 	_ "github.com/cosmos/cosmos-sdk/x/distribution"
+	_ "github.com/cosmos/cosmos-sdk/x/evidence"
 	"github.com/cosmos/cosmos-sdk/x/genutil"
 	genutilcli "github.com/cosmos/cosmos-sdk/x/genutil/client/cli"
 	genutiltypes "github.com/cosmos/cosmos-sdk/x/genutil/types"
@@ -64,6 +61,7 @@ modules:
         - {account: distribution}
         - {account: bonded_tokens_pool, permissions: [burner, staking]}
         - {account: not_bonded_tokens_pool, permissions: [burner, staking]}
+        - {account: key_rotation_fee_pool, permissions: [burner]}
   - {name: bank, config: {"@type": cosmos.bank.module.v1.Module}}
   - {name: staking, config: {"@type": cosmos.staking.module.v1.Module}}
   - {name: distribution, config: {"@type": cosmos.distribution.module.v1.Module}}
@@ -87,30 +85,30 @@ func modules(logger log.Logger) depinject.Config {
 }
 
 // load opens the application at its newest height.
-func load(logger log.Logger, db dbm.DB, trace io.Writer, options servertypes.AppOptions) (*runtime.App, codec.Codec, *stakingkeeper.Keeper) {
+func load(logger log.Logger, db dbm.DB, options servertypes.AppOptions) (*runtime.App, codec.Codec, *stakingkeeper.Keeper) {
 	var (
 		builder *runtime.AppBuilder
 		cdc     codec.Codec
 		keeper  *stakingkeeper.Keeper
 	)
 	must(depinject.Inject(modules(logger), &builder, &cdc, &keeper))
-	app := builder.Build(db, trace, server.DefaultBaseappOptions(options)...)
+	app := builder.Build(db, server.DefaultBaseappOptions(options)...)
 	must(app.Load(true))
 	return app, cdc, keeper
 }
 
-func newApp(logger log.Logger, db dbm.DB, trace io.Writer, options servertypes.AppOptions) servertypes.Application {
-	app, _, _ := load(logger, db, trace, options)
+func newApp(logger log.Logger, db dbm.DB, options servertypes.AppOptions) servertypes.Application {
+	app, _, _ := load(logger, db, options)
 	return app
 }
 
 // export returns the newest state as the genesis of a chain that continues at the next height.
-func export(logger log.Logger, db dbm.DB, trace io.Writer, height int64, forZeroHeight bool, _ []string, options servertypes.AppOptions,
+func export(logger log.Logger, db dbm.DB, height int64, forZeroHeight bool, _ []string, options servertypes.AppOptions,
 	names []string) (servertypes.ExportedApp, error) {
 	if height != -1 || forZeroHeight {
 		return servertypes.ExportedApp{}, errors.New("this chain supports neither --height nor --for-zero-height")
 	}
-	app, cdc, keeper := load(logger, db, trace, options)
+	app, cdc, keeper := load(logger, db, options)
 	ctx := app.NewContextLegacy(true, cmtproto.Header{Height: app.LastBlockHeight()})
 	state, err := app.ModuleManager.ExportGenesisForModules(ctx, cdc, names)
 	if err != nil {
@@ -134,11 +132,10 @@ var home = os.ExpandEnv("$HOME/.simapp")
 
 func main() {
 	var (
-		cli    autocli.AppOptions
 		basics module.BasicManager
 		base   client.Context
 	)
-	must(depinject.Inject(depinject.Configs(modules(log.NewNopLogger()), depinject.Provide(ProvideClient)), &cli, &basics, &base))
+	must(depinject.Inject(depinject.Configs(modules(log.NewNopLogger()), depinject.Provide(ProvideClient)), &basics, &base))
 	root := &cobra.Command{Use: "simd", SilenceUsage: true, SilenceErrors: true, PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
 		cmd.SetOut(cmd.OutOrStdout())
 		ctx, err := client.ReadPersistentCommandFlags(base.WithCmdContext(cmd.Context()), cmd.Flags())
@@ -153,11 +150,8 @@ func main() {
 		}
 		return server.InterceptConfigsPreRunHandler(cmd, "", nil, cmtcfg.DefaultConfig())
 	}}
-	query := &cobra.Command{Use: "query", Aliases: []string{"q"}, RunE: client.ValidateCmd}
-	query.AddCommand(server.QueryBlockCmd(), authcli.QueryTxCmd())
 	root.AddCommand(genutilcli.InitCmd(basics, home), genutilcli.Commands(base.TxConfig, basics, home), keys.Commands(),
-		server.StatusCommand(), query, &cobra.Command{Use: "tx", RunE: client.ValidateCmd})
+		server.StatusCommand(), queries(), transactions(base))
 	server.AddCommands(root, home, newApp, export, func(*cobra.Command) {})
-	must(cli.EnhanceRootCommand(root))
 	must(svrcmd.Execute(root, "", home))
 }
