@@ -79,6 +79,43 @@ make_place() { # MKTEMP-ARGUMENT...
   trap 'stop_jobs TERM; rm -rf "$place"' EXIT
 }
 
+# ---- hosts ----
+has_own_network() { [ "$(readlink "/proc/$1/ns/net")" != "$(readlink /proc/$$/ns/net)" ]; }
+
+# Builds the nodes that a suite needs (arguments of .ci/nodes), and starts the suite again in a network namespace of its own. There it makes
+# three more namespaces, with the addresses in HostedMembers, and sets "hosts" to the ids of a process in each.
+make_hosts() { # SUITE NODE... -- ARGUMENT...
+  local suite=$1 code host
+  shift
+  if [ -z "${own_network:-}" ]; then
+    unshare --net true 2>/dev/null || skip_suite "$suite" "network namespaces need root"
+    ensure_maven
+    ensure_packaged
+    while [ "$1" != -- ]; do
+      code=0
+      .ci/nodes "$1" || code=$?
+      [ "$code" -ne 3 ] || skip_suite "$suite" "Go is missing"
+      [ "$code" -eq 0 ] || exit "$code"
+      shift
+    done
+    own_network=yes exec unshare --net "chaos-tests/suites/$suite" "${@:2}"
+  fi
+  trap 'stop_jobs TERM' EXIT
+  ip link set lo up
+  ip link add hosts type bridge
+  ip addr add 10.0.0.5/24 dev hosts
+  ip link set hosts up
+  hosts=
+  for host in 11 12 13; do
+    unshare --net sleep infinity &
+    await 10 has_own_network $!
+    ip link add "host$host" type veth peer name eth0 netns $!
+    ip link set "host$host" master hosts up
+    nsenter -t $! -n sh -c "ip link set lo up && ip addr add 10.0.0.$host/24 dev eth0 && ip link set eth0 up"
+    hosts+=${hosts:+,}$!
+  done
+}
+
 # ---- the Java side ----
 # Operators get the native program: if it is missing or older than a source, CI must not test the JVM instead.
 native_in_ci() { [ "${CI:-}" != true ] || export RAFTKMS_RUNTIME="${RAFTKMS_RUNTIME:-native}"; }

@@ -3,10 +3,9 @@ package io.raftkms.chaos.year;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.ChildProcess;
-import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.year.CommandFault.Middle;
-import io.raftkms.chaos.year.SdkChain.Precommit;
+import io.raftkms.chaos.year.TestChain.Precommit;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -19,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
 
@@ -28,7 +25,7 @@ import org.assertj.core.api.SoftAssertions;
  * An operator adds two chains to a cluster that signs for a first one, and removes one, with the same fault during each
  * command. What a command prints for the next step is used as it is printed.
  */
-final class ChainMoves implements AutoCloseable {
+final class ChainMoves implements HostedRun {
     /** The blocks that a take-over may cost beyond a restart of the node. */
     private static final int COST = 4;
 
@@ -53,23 +50,27 @@ final class ChainMoves implements AutoCloseable {
         this.fault = fault;
         this.directory = directory;
         this.blockTime = blockTime;
-        this.first = chain(simd, "first-1");
-        this.second = chain(simd, "second-1");
-        this.third = chain(simd, "third-1");
+        this.first = chain(simd, "first-1", HostedMembers.NODE_HOST);
+        this.second = chain(simd, "second-1", HostedMembers.NODE_HOST);
+        // Only the relay reaches this RPC.
+        this.third = chain(simd, "third-1", "127.0.0.1");
     }
 
-    private SdkChain chain(Path simd, String id) throws IOException {
-        return new SdkChain(simd, Files.createDirectory(directory.resolve(id)), id, HostedMembers.NODE_HOST);
+    private SdkChain chain(Path simd, String id, String rpcHost) throws IOException {
+        return new SdkChain(simd, Files.createDirectory(directory.resolve(id)), id, rpcHost);
     }
 
-    void play() throws IOException, InterruptedException, ExecutionException {
+    @Override
+    public void play() throws IOException, InterruptedException, ExecutionException {
         prepare();
 
-        String direct = add(second, false, "--validator", freeAddress());
+        String direct = add(second, false, "--validator", HostedMembers.freeAddress(), "--rpc", second.other().rpc());
         takeOver(second, direct, Middle.afterPrinting(" is at height "));
 
         admitRelay();
-        String relayed = add(third, true, "--relay", RELAY, "--threshold", "2");
+        // Without a terminal the take-over begins after our node has stopped, so the relay reads the other node.
+        String rpcPort = String.valueOf(third.other().rpcPort());
+        String relayed = add(third, true, "--relay", RELAY, "--relay-rpc", rpcPort, "--threshold", "2");
         takeOver(third, relayed, Middle.afterPrinting("enrolled: "));
 
         remove(second);
@@ -87,16 +88,16 @@ final class ChainMoves implements AutoCloseable {
         for (SdkChain chain : chains()) {
             chain.create(blockTime);
         }
-        String address = freeAddress();
+        String address = HostedMembers.freeAddress();
         members.create(first, address);
         first.ours().signBy(address);
         for (SdkChain chain : chains()) {
             chain.start();
         }
-        firstSigned(second, second.awaitOurNode());
-        firstSigned(third, third.awaitOurNode());
+        second.firstSigned(second.awaitOurNode());
+        third.firstSigned(third.awaitOurNode());
         awaitSigning(first);
-        unchecked.put(first, firstSigned(first, first.awaitOurNode()));
+        unchecked.put(first, first.firstSigned(first.awaitOurNode()));
     }
 
     /**
@@ -105,11 +106,7 @@ final class ChainMoves implements AutoCloseable {
      */
     private String add(SdkChain chain, boolean split, String... options) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of("chain", "add", chain.id(), "--yes"));
-        words.addAll(List.of(
-                "--key",
-                chain.ours().keyFile().toString(),
-                "--rpc",
-                chain.other().rpc()));
+        words.addAll(List.of("--key", chain.ours().keyFile().toString()));
         words.addAll(List.of(options));
         Member asked = fault.prepare(members);
         ChildProcess command = fault.attempt(members, asked, words, SENDING_KEYS);
@@ -127,7 +124,7 @@ final class ChainMoves implements AutoCloseable {
             members.startAll();
             command = members.startOn(asked, words);
         }
-        String address = find("priv_validator_laddr = \"(.*)\"", HostedMembers.outputOf(command));
+        String address = Printed.find("priv_validator_laddr = \"(.*)\"", HostedMembers.outputOf(command));
         for (Member member : members.all()) {
             Waiting.until(
                     chain.id() + " prepared, with its key on every member, as " + member.name() + " sees it",
@@ -141,13 +138,8 @@ final class ChainMoves implements AutoCloseable {
     }
 
     private void admitRelay() throws IOException, InterruptedException {
-        String invitation =
-                HostedMembers.outputOf(members.startOn(members.leader(), List.of("cluster", "relay", "invite", RELAY)));
-        List<String> init = new ArrayList<>(printed("relay init ", invitation));
-        init.addAll(List.of("--out", directory.resolve("relay").toString()));
-        String created = HostedMembers.outputOf(members.startBesideNodes(init));
-        members.startBesideNodes(printed("relay -c ", created));
-        run(fault.prepare(members), printed("cluster relay admit ", created), ChainMoves::hasSocket);
+        List<String> admit = members.startRelay(RELAY);
+        run(fault.prepare(members), admit, ChainMoves::hasSocket);
         members.startAll();
         checkCommits("admit the relay");
     }
@@ -155,11 +147,11 @@ final class ChainMoves implements AutoCloseable {
     /** Stops the node, which is the old signer, and starts it again while the command runs. */
     private void takeOver(SdkChain chain, String address, Middle middle)
             throws IOException, InterruptedException, ExecutionException {
-        SdkNode node = chain.ours();
+        ChainNode node = chain.ours();
         long before = chain.height();
         node.restart();
         long restart =
-                missed(chain, before, firstSigned(chain, chain.awaitOurNode())).size();
+                missed(chain, before, chain.firstSigned(chain.awaitOurNode())).size();
 
         Member asked = fault.prepare(members);
         long stopped = chain.height();
@@ -172,7 +164,7 @@ final class ChainMoves implements AutoCloseable {
         });
         new Thread(back, "start-node").start();
         run(asked, List.of("chain", "take-over", chain.id(), "--old-signer-stopped", "--yes", "--wait", "90"), middle);
-        long signed = firstSigned(chain, back.get());
+        long signed = chain.firstSigned(back.get());
         long missed = missed(chain, stopped, signed).size();
         System.out.printf(
                 "  %s missed %d blocks in the take-over, and %d in a restart with its own key%n",
@@ -201,13 +193,13 @@ final class ChainMoves implements AutoCloseable {
                     () -> !members.chains(member).containsKey(chain.id())
                             && !members.metrics(member).contains(chain.id()));
         }
-        SdkNode node = chain.ours();
+        ChainNode node = chain.ours();
         node.stop();
         node.signBy("");
         Files.copy(state, node.stateFile(), StandardCopyOption.REPLACE_EXISTING);
         Files.move(savedKey(chain), node.keyFile(), StandardCopyOption.REPLACE_EXISTING);
         node.start();
-        firstSigned(chain, chain.awaitOurNode());
+        chain.firstSigned(chain.awaitOurNode());
         checkCommits("remove " + chain.id());
     }
 
@@ -253,16 +245,6 @@ final class ChainMoves implements AutoCloseable {
         return missed;
     }
 
-    /** The first height above this one whose commit has our precommit. The jail ends the wait. */
-    private static long firstSigned(SdkChain chain, long above) throws IOException, InterruptedException {
-        long height = above + 1;
-        while (chain.precommit(height) == Precommit.ABSENT) {
-            height++;
-        }
-        assertThat(chain.precommit(height)).as("%s at %d", chain.id(), height).isNotEqualTo(Precommit.NOT_IN_SET);
-        return height;
-    }
-
     private void awaitSigning(SdkChain chain) {
         Waiting.until(
                 "state signing of " + chain.id(),
@@ -284,30 +266,16 @@ final class ChainMoves implements AutoCloseable {
         }
     }
 
-    /** The arguments of the printed raftkms command that begins with these words. */
-    private static List<String> printed(String beginning, String output) {
-        return List.of(find("raftkms (" + beginning + ".*)", output).split(" "));
-    }
-
-    private static String find(String pattern, String output) {
-        Matcher found = Pattern.compile(pattern).matcher(output);
-        assertThat(found.find()).as("%s in:%n%s", pattern, output).isTrue();
-        return found.group(1);
-    }
-
     private Path savedKey(SdkChain chain) {
         return directory.resolve(chain.id() + "-key.json");
-    }
-
-    private static String freeAddress() {
-        return "tcp://" + HostedMembers.NODE_HOST + ":" + FreePorts.take();
     }
 
     private List<SdkChain> chains() {
         return List.of(first, second, third);
     }
 
-    void dump(PrintStream out) {
+    @Override
+    public void dump(PrintStream out) {
         chains().forEach(chain -> chain.ours().dump(out));
         members.dump(out);
     }

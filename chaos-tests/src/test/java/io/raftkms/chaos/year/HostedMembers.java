@@ -3,6 +3,7 @@ package io.raftkms.chaos.year;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.chaos.cluster.ChildProcess;
+import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.TestCluster;
@@ -19,8 +20,8 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Three members with the default ports and settings, each in a network namespace that {@code chaos-tests/suites/chains} has
- * made. This process runs on the host of the validator nodes.
+ * Three members with the default ports and settings, each in a network namespace that {@code make_hosts} in {@code
+ * chaos-tests/library.sh} has made. This process runs on the host of the validator nodes.
  */
 final class HostedMembers implements AutoCloseable {
     static final String NODE_HOST = "10.0.0.5";
@@ -43,29 +44,59 @@ final class HostedMembers implements AutoCloseable {
         this.cluster = TestCluster.of(program, directory, "");
     }
 
-    /** Creates and starts a cluster with a new chain in its raftkms.toml. The CA's key is deleted: no command may need it. */
+    /** A free priv_validator_laddr on the nodes' host. */
+    static String freeAddress() {
+        return "tcp://" + NODE_HOST + ":" + FreePorts.take();
+    }
+
+    /** Creates and starts a cluster without a chain. */
+    void create() throws IOException, InterruptedException {
+        makeHomes();
+        startAll();
+    }
+
+    /** Creates and starts a cluster with a new chain in its raftkms.toml. */
     void create(SdkChain chain, String validator) throws IOException, InterruptedException {
-        List<String> init = new ArrayList<>(List.of("cluster", "init", "--chain-id", chain.id()));
-        for (int i = 0; i < NAMES.size(); i++) {
-            init.addAll(List.of("--member", NAMES.get(i) + "=10.0.0." + (11 + i)));
-        }
-        init.addAll(List.of(
-                "--validator", validator, "--key", chain.ours().keyFile().toString()));
-        init.addAll(List.of("--out", cluster.homes().toString()));
-        program.mustRun(Waiting.LIMIT, init.toArray(String[]::new));
-        Workplace.remove(cluster.homes().resolve("ca"));
-        for (String name : NAMES) {
-            Member member = cluster.join(name, cluster.homes().resolve(name), HTTP_PORT);
+        makeHomes("--chain-id", chain.id(), "--validator", validator, "--key", chain.ours().keyFile().toString());
+        for (Member member : all()) {
             Signers.replace(
                     member.configuration(),
                     "[[chain]]\n",
                     "[[chain]]\nrpc = \"" + chain.other().rpc() + "\"\n");
-            // The members share the processors with six nodes.
-            Signers.replace(member.configuration(), "[cluster]\n", "[cluster]\nwarm_up = false\n");
-            member.under(hostOf(member));
         }
         startAll();
         leader().command("state", "init", "--chain-id", chain.id(), "--new-chain");
+    }
+
+    /** The CA's key is deleted: no command may need it. */
+    private void makeHomes(String... options) throws IOException, InterruptedException {
+        List<String> init = new ArrayList<>(List.of("cluster", "init", "--out", cluster.homes().toString()));
+        for (int i = 0; i < NAMES.size(); i++) {
+            init.addAll(List.of("--member", NAMES.get(i) + "=10.0.0." + (11 + i)));
+        }
+        init.addAll(List.of(options));
+        program.mustRun(Waiting.LIMIT, init.toArray(String[]::new));
+        Workplace.remove(cluster.homes().resolve("ca"));
+        for (String name : NAMES) {
+            Member member = cluster.join(name, cluster.homes().resolve(name), HTTP_PORT);
+            // The members share the processors with up to six nodes.
+            Signers.replace(member.configuration(), "[cluster]\n", "[cluster]\nwarm_up = false\n");
+            member.under(hostOf(member));
+        }
+    }
+
+    /**
+     * Invites, creates and starts a relay on the nodes' host, with the commands that are printed for it.
+     *
+     * @return the printed command that admits it
+     */
+    List<String> startRelay(String name) throws IOException, InterruptedException {
+        String invitation = outputOf(startOn(leader(), List.of("cluster", "relay", "invite", name)));
+        List<String> init = new ArrayList<>(Printed.command("relay init ", invitation));
+        init.addAll(List.of("--out", directory.resolve("relay").toString()));
+        String created = outputOf(startBesideNodes(init));
+        startBesideNodes(Printed.command("relay -c ", created));
+        return Printed.command("cluster relay admit ", created);
     }
 
     List<Member> all() {
@@ -126,7 +157,7 @@ final class HostedMembers implements AutoCloseable {
     }
 
     /** Starts a command on the nodes' host. */
-    ChildProcess startBesideNodes(List<String> words) throws IOException {
+    private ChildProcess startBesideNodes(List<String> words) throws IOException {
         return start("raftkms " + String.join(" ", words), program.serving(words.toArray(String[]::new)));
     }
 

@@ -1,10 +1,8 @@
 package io.raftkms.chaos.year;
 
 import io.raftkms.chaos.cluster.Program;
-import io.raftkms.chaos.cluster.Workplace;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,28 +36,11 @@ public final class SeveralChains {
     }
 
     private static boolean play(Program program, CommandFault fault, Map<String, String> options) throws IOException {
-        String name = "chains: " + fault.name().toLowerCase(Locale.ROOT);
-        System.out.println(name);
-        long began = System.nanoTime();
-        Path directory = Workplace.create();
-        HostedMembers members = new HostedMembers(
-                program, directory, List.of(options.get("--hosts").split(",")));
-        Duration blockTime = Duration.ofMillis(Long.parseLong(options.getOrDefault("--block-ms", "1000")));
-        ChainMoves moves = new ChainMoves(members, fault, Path.of(options.get("--simd")), directory, blockTime);
-        Runtime.getRuntime().addShutdownHook(new Thread(moves::close, "end-processes"));
-        try {
-            moves.play();
-        } catch (Exception | AssertionError failed) {
-            System.out.println(name + ": FAILED; logs and homes are kept in " + directory);
-            failed.printStackTrace(System.out);
-            moves.dump(System.out);
-            return false;
-        } finally {
-            moves.close();
-        }
-        Workplace.remove(directory);
-        System.out.println(
-                name + ": ok (" + Duration.ofNanos(System.nanoTime() - began).toSeconds() + " s)");
-        return true;
+        Path simd = Path.of(options.get("--simd"));
+        return HostedRun.play(
+                "chains: " + fault.name().toLowerCase(Locale.ROOT),
+                program,
+                options,
+                (members, directory, blockTime) -> new ChainMoves(members, fault, simd, directory, blockTime));
     }
 }

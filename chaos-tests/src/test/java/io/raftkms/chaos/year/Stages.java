@@ -2,7 +2,7 @@ package io.raftkms.chaos.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.chaos.year.SdkChain.Precommit;
+import io.raftkms.chaos.year.TestChain.Precommit;
 import io.raftkms.chaos.year.SdkChain.Standing;
 import io.raftkms.chaos.year.Signers.Line;
 import java.io.IOException;
@@ -37,7 +37,7 @@ final class Stages {
     private static final String MOVED_OUT = "moved_out";
 
     private final SdkChain chain;
-    private final SdkNode node;
+    private final ChainNode node;
     private final Signers signers;
     private final Path directory;
     private final Duration blockTime;

@@ -1,2 +1,2 @@
-/** An operator's work on Cosmos SDK chains, judged by their commits and their own slashing and evidence modules. */
+/** An operator's work on real chains, judged by their commits and by the Cosmos SDK's slashing and evidence modules. */
 package io.raftkms.chaos.year;

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** A validator node of the chain in {@code chaos-tests/sdk-chain}: its home, its process, its commands and its RPC. */
-final class SdkNode {
+/** A validator node of a {@link TestChain}: its home, its process, its commands and its RPC. */
+final class ChainNode {
     private static final Duration CALL = Duration.ofSeconds(5);
     private static final int STARTS = 5;
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -37,7 +37,7 @@ final class SdkNode {
      * @param directory for the home and the log, which are named after the node
      * @param rpcHost the address on which RPC listens
      */
-    SdkNode(Path binary, Path directory, String name, String rpcHost) {
+    ChainNode(Path binary, Path directory, String name, String rpcHost) {
         this.rpcHost = rpcHost;
         this.binary = binary;
         this.name = name;
@@ -49,13 +49,14 @@ final class SdkNode {
      * Writes the node's settings; all others keep their defaults.
      *
      * @param blockTime the pause after each block
-     * @param peer the {@link #peerAddress()} that this node dials; empty for none
+     * @param peer the {@link #peerAddress} that this node dials; empty for none
+     * @param settings lines for the head of config.toml
      */
-    void configure(Duration blockTime, String peer) throws IOException {
+    void configure(Duration blockTime, String peer, String settings) throws IOException {
         // A node with more than two thirds of the power commits alone, within milliseconds. With this gossip pause
         // its peer usually has the precommit before the block, and so votes for nil. It is still in time for the
         // commit.
-        Files.writeString(home.resolve("config/config.toml"), """
+        Files.writeString(home.resolve("config/config.toml"), settings + """
                 moniker = "%s"
                 log_level = "*:error,privval:info,x/slashing:info,x/evidence:info"
                 [rpc]
@@ -76,18 +77,14 @@ final class SdkNode {
                 indexer = "null"
                 """.formatted(
                         name, rpcHost, rpcPort, p2pPort, peer, blockTime.toMillis(), blockTime.toMillis()));
-        Files.writeString(home.resolve("config/app.toml"), """
-                minimum-gas-prices = "0stake"
-                pruning = "nothing"
-                [grpc]
-                enable = false
-                [api]
-                enable = false
-                """);
     }
 
-    String peerAddress() throws IOException, InterruptedException {
-        return run("comet", "show-node-id") + "@127.0.0.1:" + p2pPort;
+    String peerAddress(String nodeId) {
+        return nodeId + "@127.0.0.1:" + p2pPort;
+    }
+
+    Path applicationSettings() {
+        return home.resolve("config/app.toml");
     }
 
     Path genesis() {
@@ -106,6 +103,10 @@ final class SdkNode {
         return "http://" + rpcHost + ":" + rpcPort;
     }
 
+    int rpcPort() {
+        return rpcPort;
+    }
+
     /** Sets priv_validator_laddr from the next start on; empty for the node's own key file. */
     void signBy(String address) {
         signer = address;
@@ -115,10 +116,10 @@ final class SdkNode {
      * Starts the node and waits until its RPC answers. The node exits if no signer connects within 3 s, so it is started
      * again, as its unit would do.
      *
-     * @param options of {@code simd start}
+     * @param options of the command {@code start}
      */
     void start(String... options) throws IOException {
-        List<String> command = command("start", "--log_no_color", "--priv_validator_laddr=" + signer);
+        List<String> command = command("start", "--priv_validator_laddr=" + signer);
         command.addAll(List.of(options));
         for (int i = 0; i < STARTS; i++) {
             process = ChildProcess.start(name, command, log);
@@ -141,18 +142,34 @@ final class SdkNode {
         start();
     }
 
-    /** Runs a command of {@code simd} with this home, and returns its output. The command must succeed. */
+    /** The running process, or the last one. */
+    ChildProcess process() {
+        return process;
+    }
+
+    /** Runs a command of the node's program with this home, and returns its output. The command must succeed. */
     String run(String... words) throws IOException, InterruptedException {
+        return execute(command(words));
+    }
+
+    /** Like {@link #run}, for arguments that a shell has to split. More words may follow them. */
+    String runPasted(String arguments, List<String> more) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(List.of("sh", "-c", "exec \"$0\" " + arguments + " \"$@\""));
+        line.addAll(command(more.toArray(String[]::new)));
+        return execute(line);
+    }
+
+    private String execute(List<String> line) throws IOException, InterruptedException {
         Path output = Files.createTempFile(home.getParent(), "output", "");
         Path errors = Files.createTempFile(home.getParent(), "errors", "");
-        Process command = new ProcessBuilder(command(words))
+        Process command = new ProcessBuilder(line)
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectOutput(output.toFile())
                 .redirectError(errors.toFile())
                 .start();
         try {
             if (!command.waitFor(Waiting.LIMIT.toMillis(), TimeUnit.MILLISECONDS) || command.exitValue() != 0) {
-                throw new IOException("simd " + String.join(" ", words) + " failed:\n" + Files.readString(errors));
+                throw new IOException(String.join(" ", line) + " failed:\n" + Files.readString(errors));
             }
             return Files.readString(output).strip();
         } finally {
