@@ -264,7 +264,7 @@ public enum MessageCode {
             ExitCode.KEY,
             "Receivers of a key not confirmed",
             "A key is sent only to members that the operator has confirmed. Nothing was sent.",
-            "Compare the fingerprints with those that `raftkms cluster cert show --json` prints as its own on each member, and confirm them. In a script, give --yes."),
+            "Compare the fingerprints with those that `raftkms cluster cert show` prints on each member, and confirm them. In a script, give --yes."),
     SHARES_MIXED(
             1221,
             ExitCode.KEY,
