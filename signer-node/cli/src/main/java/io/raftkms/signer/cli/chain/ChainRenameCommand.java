@@ -181,15 +181,13 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             return false;
         }
         String answer = new TerminalQuestion(MessageCode.DEFINITION_REFUSED, "--new-chain or --has-signed")
-                .console()
-                .readLine(
-                        "Has this key ever signed on %s, with any signer? Type \"never\" if that chain starts at height 1 and"
-                                + " the key has not, or \"yes\" if it has or may have: ",
-                        newId);
+                .ask(
+                        "Has this key ever signed on " + newId + ", with any signer? Type \"never\" if that chain starts at height 1 and"
+                                + " the key has not, or \"yes\" if it has or may have: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {
             throw refused(
                     "the answer was neither \"never\" nor \"yes\"; nothing was changed",
-                    "For a new chain that starts at another height, give --new-chain and --initial-height.");
+                    "Run the command again, and type one of the two words. For a new chain that starts at another height, give --new-chain and --initial-height.");
         }
         return answer.equals("never");
     }

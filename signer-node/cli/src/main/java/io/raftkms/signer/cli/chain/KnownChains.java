@@ -151,7 +151,21 @@ final class KnownChains {
      */
     ToIntFunction<String> defaultPorts(String id) {
         Iterator<Integer> free = freePorts();
-        return relay -> presentPort(relay, id).orElseGet(free::next);
+        return relay -> presentPort(relay, id).or(() -> formerPort(relay, id)).orElseGet(free::next);
+    }
+
+    /** The node of a chain that is added again still listens on its port. */
+    private Optional<Integer> formerPort(String relay, String id) {
+        List<Integer> ports = definition(id).filter(ChainDefinition::removed).stream()
+                .flatMap(chain -> chain.relays().stream())
+                .filter(node -> node.relay().equals(relay))
+                .map(RelayNode::port)
+                .toList();
+        return ports.stream()
+                .filter(port -> ports.size() == 1)
+                .filter(port -> planned.values().stream()
+                        .noneMatch(chain -> ChainChanges.nodes(chain).contains(ChainChanges.node(relay, port))))
+                .findFirst();
     }
 
     private Optional<Integer> presentPort(String relay, String id) {

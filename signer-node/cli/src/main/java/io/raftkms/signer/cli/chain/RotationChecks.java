@@ -37,7 +37,7 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
 
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
     void requireRpc(String setCommand) {
-        String advice = "Name the RPC address of a node of this chain, best the validator's own, with --rpc of: " + setCommand;
+        String advice = "Name the RPC address of a node of this chain, best the validator's own, with " + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + " of: " + setCommand;
         boolean configured = !chain.relays().isEmpty()
                 || DefinedChains.addTo(connection.configuration(), Map.of(chain.id(), chain))
                         .chain(chain.id())

@@ -326,14 +326,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         SalvagedDefinitions found = SalvagedDefinitions.of(
                 offered,
                 sources.get(0).clusterId(),
-                // An older source still names members that were removed since.
-                sources.stream()
-                        .filter(source -> !source.members().isEmpty())
-                        .max(Comparator.comparingLong(RecoverySource::lastIndex))
-                        .stream()
-                        .flatMap(source -> source.members().stream())
-                        .map(LogInspection.Known::id)
-                        .collect(Collectors.toSet()),
+                RecoverySource.newestMembers(sources),
                 authorities());
         for (SignedDefinition one : found.taken()) {
             say("the definition of " + one.statement().chain().id() + " was signed by "
@@ -582,8 +575,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                                     + " state file is outdated"));
             if (chain.next() != null) {
                 out.println("chain    " + chain.id() + ": a rotation is pending, and also needs the key "
-                        + chain.next().publicKey() + ". If the chain has changed to that key after the sources were made,"
-                        + " see \"A rotation\" in docs/disaster-recovery.md before you resume");
+                        + chain.next().publicKey() + "; push it after step 3 with --key of: raftkms chain rotate " + chain.id());
             }
         }
         relays.forEach(name -> out.println("relay    " + name + ": has to be admitted again"));

@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.recovery;
 
+import io.raftkms.consensus.MemberId;
+import java.util.Comparator;
+import java.util.stream.Collectors;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.CommandException;
@@ -64,6 +67,17 @@ public record RecoverySource(
         Set<KeyId> withoutStateFile,
         List<ByteString> definitions,
         long lastIndex) {
+    /** The members in the newest source that names any. An older source still names members that were removed since. */
+    static Set<MemberId> newestMembers(List<RecoverySource> sources) {
+        return sources.stream()
+                .filter(source -> !source.members().isEmpty())
+                .max(Comparator.comparingLong(RecoverySource::lastIndex))
+                .stream()
+                .flatMap(source -> source.members().stream())
+                .map(LogInspection.Known::id)
+                .collect(Collectors.toSet());
+    }
+
     /** The kinds of source. */
     public enum Kind {
         DATA_DIRECTORY,

@@ -1,5 +1,11 @@
 package io.raftkms.signer.cli.recovery;
 
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.names.HostPort;
+import io.raftkms.consensus.storage.LogInspection;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -124,6 +130,52 @@ class FloorsTest {
                 .isTrue();
         assertThat(Floors.lacksStateFile(List.of(lacking, at(20, List.of(), Set.of())), KEY))
                 .isFalse();
+    }
+
+    @Test
+    void theDefinitionFollowsASwitchThatTheSourcesShow() {
+        String next = new RecordedKey(77).publicKey().hex();
+        ChainDefinition pending = new ChainDraft(KEY.chainId(), KEY.publicKey().hex(), null)
+                .next(new ChainDefinition.NextKey(next, null))
+                .definition();
+        ChainDefinition rotated = pending.rotated().orElseThrow();
+        RecoverySource before = source("a", seen(KEY, 5, false, false));
+        RecoverySource after = source("b", seen(KEY, 9, true, false), seen(rotated.key(), 9, false, false));
+
+        assertThat(Floors.of(List.of(before), 1).inEffect(pending)).isEqualTo(pending);
+        assertThat(Floors.of(List.of(before, after), 1).inEffect(pending)).isEqualTo(rotated);
+    }
+
+    @Test
+    void onlyTheMembersOfTheNewestSourceThatNamesAnyMayHaveSignedDefinitions() {
+        MemberId kept = new MemberId("a", "0123456789abcdef");
+        MemberId removed = new MemberId("b", "0123456789abcdef");
+        RecoverySource older = naming(5, kept, removed);
+        RecoverySource newer = naming(9, kept);
+        RecoverySource bundle = naming(12);
+
+        assertThat(RecoverySource.newestMembers(List.of(older, newer, bundle))).containsExactly(kept);
+        assertThat(RecoverySource.newestMembers(List.of(bundle, newer, older))).containsExactly(kept);
+        assertThat(RecoverySource.newestMembers(List.of(bundle))).isEmpty();
+    }
+
+    private static RecoverySource naming(long lastIndex, MemberId... members) {
+        HostPort port = new HostPort("127.0.0.1", 1);
+        return new RecoverySource(
+                Path.of("a"),
+                RecoverySource.Kind.DATA_DIRECTORY,
+                "cluster-1",
+                "a#0123456789abcdef",
+                "00",
+                "entry " + lastIndex,
+                List.of(),
+                List.of(),
+                Stream.of(members).map(id -> new LogInspection.Known(id, port, port)).toList(),
+                List.of(),
+                new VoteTimes(),
+                Set.of(),
+                List.of(),
+                lastIndex);
     }
 
     private static RecoverySource at(long height, List<String> damages, Set<KeyId> withoutStateFile) {

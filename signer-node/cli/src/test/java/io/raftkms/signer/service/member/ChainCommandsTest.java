@@ -263,6 +263,10 @@ class ChainCommandsTest {
             String holders = String.join(", ", members.subList(0, i));
             soon().untilAsserted(() ->
                     assertThat(works("chain show horcrux-1")).containsPattern("  key on +" + holders + "\n"));
+            if (i == 1) {
+                soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))
+                        .contains("--from with its Horcrux home", "on member b: raftkms chain add horcrux-1"));
+            }
         }
 
         soon().untilAsserted(() -> assertThat(works("chain show horcrux-1"))

@@ -1,5 +1,10 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.cluster.Submission;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.api.ChainDraft;
+import java.util.Optional;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -127,6 +132,7 @@ class ChainMovesTest {
                 .isEqualTo(new HeightRoundStep(height, 0, Step.PRECOMMIT));
         assertThat(works(follower(), "chain remove --yes " + CHAIN).out()).contains("already removed");
 
+        soon().until(() -> definition(CHAIN).removed());
         define(definition(CHAIN).withRemoved(false));
         rpc.makes(1);
         assertThat(on(follower(), takeOver + STOPPED).err()).contains(MessageCode.NOT_THE_LEADER.code());
@@ -193,7 +199,7 @@ class ChainMovesTest {
         assertThat(StateFile.parse(Files.readAllBytes(directory.resolve("first.json")))
                         .last())
                 .isPresent();
-        assertThat(definition("chain-2").removed()).isTrue();
+        soon().until(() -> definition("chain-2").removed());
     }
 
     @Test
@@ -229,7 +235,7 @@ class ChainMovesTest {
 
     @Test
     void recoveryKeepsDefinitionsSealsAndAMissingStateFile() throws Exception {
-        List<ChainDefinition> before = renamedAndRemoved();
+        List<ChainDefinition> before = renamedRemovedAndRotated();
         rpc.network("prepared");
         works("a", "chain take-over prepared --no-wait --rpc " + rpc.uri() + STOPPED);
         works("a", "state export --chain-id chain-2 --out bundle.json");
@@ -245,7 +251,7 @@ class ChainMovesTest {
                 + members("x");
         assertRefused(scene.run(recover), "--old-ca");
         assertThat(scene.works(recover + " --old-ca m/a/tls/ca.pem"))
-                .contains("gone: removed", "chain-2: needs the key");
+                .contains("gone: removed", "chain-2: needs the key", "aged: a rotation is pending");
         startSuccessors("x");
         String enrol = "state recover new/recovery.json -c new/x/raftkms.toml";
 
@@ -266,7 +272,7 @@ class ChainMovesTest {
 
         assertThat(definitions("new/x").chains()).isEqualTo(before);
         assertThat(states("new/x"))
-                .containsExactly(CHAIN + " sealed", "chain-2 paused", "gone sealed", "prepared paused");
+                .containsExactly("aged paused", "aged sealed", CHAIN + " sealed", "chain-2 paused", "gone sealed", "prepared paused");
         assertThat(successors.get(0).member().ledger().keys())
                 .filteredOn(KeyState::lacksStateFile)
                 .extracting(key -> key.key().chainId())
@@ -275,7 +281,7 @@ class ChainMovesTest {
 
     @Test
     void growthKeepsDefinitionsSealsAndPushedKeys() throws Exception {
-        List<ChainDefinition> before = renamedAndRemoved();
+        List<ChainDefinition> before = renamedRemovedAndRotated();
         DurableFiles.create(
                 directory.resolve("m/a/secrets/pushed.pass"), "a long passphrase".getBytes(StandardCharsets.UTF_8));
         scene.edit(text -> text + "\n[pushed_keys]\npassphrase_file = \"secrets/pushed.pass\"\n");
@@ -293,20 +299,55 @@ class ChainMovesTest {
         }
         startSuccessors("x", "y", "z");
 
+        importInto("new/y", steps);
+
+        soon().untilAsserted(() ->
+                assertThat(states("new/z")).containsExactly("aged enrolled", "aged sealed", CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
+        soon().untilAsserted(() -> assertThat(definitions("new/y").chains()).isEqualTo(before));
+        scene.works("chain take-over prepared --new-chain --no-wait -c new/y/raftkms.toml");
+        soon().untilAsserted(() -> assertThat(scene.run("cluster status -c new/z/raftkms.toml").out())
+                .contains("rotation pending")
+                .doesNotContain("missing or unusable"));
+    }
+
+    @Test
+    void aRepeatedImportSendsTheSealThatAnInterruptedOneDidNotReach() throws Exception {
+        signing();
+        KeyId sealed = scene.key().key();
+        HeightRoundStep floor = HeightRoundStep.endOf(scene.key().mark().height());
+        works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
+        String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z")).out();
+        scene.stop("a");
+        startSuccessors("x", "y", "z");
+        // An inherited key is first enrolled as paused, and then sealed.
+        for (Command done : List.of(
+                new Command.FinalizeUpgrade(KnownVersions.newest()),
+                new Command.Enrol(sealed, new Enrolment.Floor(floor, Optional.empty()), true, false))) {
+            soon().until(() -> successors.stream()
+                    .filter(one -> one.member().leadership().ready())
+                    .anyMatch(one -> one.member().submit(done).join() instanceof Submission.Applied));
+        }
+        soon().until(() -> states("new/y").equals(List.of(CHAIN + " paused")));
+
+        importInto("new/y", steps);
+
+        soon().untilAsserted(() -> assertThat(states("new/y")).containsExactly(CHAIN + " sealed", "chain-2 enrolled"));
+    }
+
+    /** Runs the imports that {@code cluster grow} has printed. */
+    private void importInto(String home, String steps) {
         steps.lines()
                 .filter(line -> line.contains("raftkms state import"))
                 .forEach(line -> scene.works(line.replace("raftkms state", "state")
-                        .replace("HOME", "new/y")
+                        .replace("HOME", home)
                         .replace(" state/", " new/state/")));
-
-        soon().untilAsserted(() ->
-                assertThat(states("new/z")).containsExactly(CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
-        assertThat(definitions("new/y").chains()).isEqualTo(before);
-        scene.works("chain take-over prepared --new-chain --no-wait -c new/y/raftkms.toml");
     }
 
-    /** A renamed chain, one that was removed after its enrolment, one that was removed before, and a prepared one. */
-    private List<ChainDefinition> renamedAndRemoved() throws Exception {
+    /**
+     * A renamed chain, one that was removed after its enrolment, one that was removed before, a prepared one, and one with a
+     * finished and a pending rotation.
+     */
+    private List<ChainDefinition> renamedRemovedAndRotated() throws Exception {
         signing();
         works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
         definePushed("gone");
@@ -315,6 +356,17 @@ class ChainMovesTest {
         definePushed("never");
         works("a", "chain remove never");
         definePushed("prepared");
+        definePushed("aged");
+        works("a", "chain take-over aged --new-chain --no-wait");
+        // Its id sorts first. A growth moves only a confirmed mark.
+        KeyState first = scene.key();
+        scene.commit(new Command.Confirm(first.key(), first.awaitsConfirmation().orElseThrow(), 5));
+        KeyId second = beginRotation("aged");
+        ChainDefinition pending = definition("aged");
+        scene.commit(new Command.Rotate(pending.key(), second.publicKey(), false));
+        scene.define(pending.rotated().orElseThrow());
+        soon().until(() -> definition("aged").key().equals(second));
+        beginRotation("aged");
         return definitions("m/a").chains();
     }
 
@@ -342,6 +394,17 @@ class ChainMovesTest {
     }
 
     private void definePushed(String id) throws Exception {
+        define(chain(id, pushedKey(), null, FreePorts.take(1).get(0)));
+    }
+
+    private KeyId beginRotation(String id) throws Exception {
+        define(new ChainDraft(definition(id))
+                .next(new ChainDefinition.NextKey(pushedKey(), null))
+                .definition());
+        return definition(id).rotated().orElseThrow().key();
+    }
+
+    private String pushedKey() throws Exception {
         try (SecretSeed seed = SecretSeed.random(new SecureRandom())) {
             Path keys = PushedKeys.directory(scene.configuration("a"));
             if (!Files.isDirectory(keys)) {
@@ -349,7 +412,7 @@ class ChainMovesTest {
             }
             DurableFiles.create(
                     keys.resolve(ConsensusAddress.of(seed.publicKey()).hex() + ".key"), SoftsignKey.encode(seed));
-            define(chain(id, seed.publicKey().hex(), null, FreePorts.take(1).get(0)));
+            return seed.publicKey().hex();
         }
     }
 

@@ -95,8 +95,8 @@ class KeyPushTest {
         Holder b = holders(key).holders().get(1);
         give(true, given);
         assertThat(listing.toString()).contains(b.fingerprint(), "whole key");
-        assertThat(scene.works("cluster cert show --json -c " + scene.file("b")))
-                .contains(b.fingerprint());
+        assertThat(scene.works("cluster cert show -c " + scene.file("b")))
+                .contains("fingerprint of this member (SHA-256): " + b.fingerprint());
         assertThat(push(b.id(), holders(key).asked().fingerprint(), KeyGift.whole(key)))
                 .singleElement()
                 .asString()
@@ -242,6 +242,7 @@ class KeyPushTest {
                 StatusScene.CHAIN,
                 GivenKey.ofFile(directory.resolve("key"), null).publicKey(),
                 null);
+        awaitUsable("chain-2", ALL);
         scene.commit(new Command.Enrol(new KeyId("chain-2", whole.publicKey()), new Enrolment.NewChain(1)));
         String old = a.awaitLeader().leader().equals("c") ? "b" : "c";
         String helper = old.equals("c") ? "b" : "c";

@@ -36,7 +36,7 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     wanted.id() + " is defined with " + keyOf(before.get()) + ", not with " + keyOf(wanted),
-                    "If the key was rotated, give the new key; export a file of chains again. To change the key of a chain that"
+                    "The key of a chain cannot be changed like this. If the key was rotated, give the new key, or export the file again. To change the key of a chain that"
                             + " signs, use `raftkms chain rotate`. To replace a wrong key, remove the chain and add it again.");
         }
         List<String> kept = before.map(ChainChanges::nodes).orElse(List.of());
@@ -141,7 +141,7 @@ public final class ChainChanges {
             return List.of();
         }
         return Stream.concat(
-                        chain.validators().stream().flatMap(address -> node(address).stream()),
+                        chain.validators().stream().map(ChainChanges::definedNode),
                         chain.relays().stream().map(relay -> node(relay.relay(), relay.port())))
                 .toList();
     }
@@ -150,8 +150,15 @@ public final class ChainChanges {
     public static Optional<String> node(String address) {
         return ValidatorAddress.parse(address, Path.of("/"))
                 .filter(ValidatorAddress.Tcp.class::isInstance)
-                .map(ValidatorAddress.Tcp.class::cast)
-                .map(tcp -> "port " + tcp.port() + " on " + tcp.host().toLowerCase(Locale.ROOT));
+                .map(tcp -> definedNode(tcp.toString()));
+    }
+
+    /** A definition has each address in the form of {@link ValidatorAddress}. Parsing it again would make a change of all chains slow. */
+    private static String definedNode(String address) {
+        int host = Math.max(address.lastIndexOf('@'), address.lastIndexOf('/')) + 1;
+        int colon = address.lastIndexOf(':');
+        return "port " + address.substring(colon + 1) + " on "
+                + address.substring(host, colon).replace("[", "").replace("]", "").toLowerCase(Locale.ROOT);
     }
 
     /** The node on a port of a relay's host. */

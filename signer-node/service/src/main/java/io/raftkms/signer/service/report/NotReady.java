@@ -178,11 +178,14 @@ public record NotReady(String headline, String cause, String next) {
      */
     public static Optional<NotReady> mistyped(
             LedgerState ledger, List<KeyId> configured, Function<KeyId, String> enrolling) {
+        Set<KeyId> own = Set.copyOf(configured);
+        List<KeyState> lacking = ledger.keys().stream()
+                .filter(other -> !other.sealed() && !own.contains(other.key()))
+                .toList();
         for (KeyId key : configured) {
             Optional<String> meant = ledger.key(key).isPresent()
                     ? Optional.empty()
-                    : ledger.keys().stream()
-                            .filter(other -> !other.sealed() && !configured.contains(other.key()))
+                    : lacking.stream()
                             .filter(other -> other.key().publicKey().equals(key.publicKey()))
                             .map(other -> other.key().chainId())
                             .findFirst();

@@ -49,7 +49,9 @@ final class StatusWarnings {
 
     private static boolean isMeant(ChainEvidence chain, HeldKey own) {
         String publicKey = own.key().publicKey();
-        return chain.heldBy(own.member(), publicKey).isEmpty()
+        // The first test is only for speed: with many chains, nearly all fail it.
+        return chain.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey))
+                && chain.heldBy(own.member(), publicKey).isEmpty()
                 && chain.inUse().stream().anyMatch(key -> key.publicKey().equals(publicKey));
     }
 
