@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -480,8 +481,12 @@ public final class LedgerCommands implements RouteGroup {
     private KeyId key(List<KeyId> keys, String chainId, String publicKey) {
         List<KeyId> fitting =
                 keys.stream().filter(key -> isMeant(key, chainId, publicKey)).toList();
-        if (fitting.size() == 1) {
-            return fitting.get(0);
+        // A defined chain also has the next key of a pending rotation, or the sealed key of a finished one.
+        List<KeyId> inUse = fitting.stream()
+                .filter(key -> fitting.size() == 1 || !DefinedChain.isPrepared(member.ledger(), key))
+                .toList();
+        if (inUse.size() == 1) {
+            return inUse.get(0);
         }
         if (fitting.isEmpty() && publicKey != null) {
             throw new CommandException(

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.api.ChainDefinition;
+import java.util.ArrayList;
 import io.raftkms.signer.service.admin.RelayReads;
 import io.raftkms.consensus.cluster.RatisClusterMember;
 import io.raftkms.consensus.rule.KnownVersions;
@@ -78,7 +82,7 @@ final class AdminSide {
         LedgerCommands commands = new LedgerCommands(
                 member,
                 view,
-                keys::ids,
+                () -> withoutNextKeys(keys, member.ledger()),
                 () -> FirstMarks.of(startup.configuration().home()),
                 new MarkCheck(member, signing.readers(), links.blocking(), System::nanoTime));
         ExportSignatures signatures =
@@ -118,5 +122,16 @@ final class AdminSide {
                 new PageRoutes(member, status.answers()),
                 new MemberRoutes(
                         member, status.answers(), member.certificates(), reload, startup.clock(), links.blocking()));
+    }
+
+    /** Only the switch enrols the key of a pending rotation, so no command about marks can mean that key. */
+    private static List<KeyId> withoutNextKeys(MemberKeys keys, LedgerState ledger) {
+        List<KeyId> ids = new ArrayList<>(keys.ids());
+        keys.definitions().values().stream()
+                .flatMap(chain -> chain.rotated().stream())
+                .map(ChainDefinition::key)
+                .filter(next -> ledger.key(next).isEmpty())
+                .forEach(ids::remove);
+        return ids;
     }
 }
