@@ -3,6 +3,7 @@ package io.raftkms.chaos.year;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,7 +110,7 @@ final class SdkChain extends TestChain {
         List<String> evidence = new ArrayList<>();
         query("evidence", "list").path("evidence").forEach(found -> evidence.add(found.toString()));
         for (JsonNode info : query("slashing", "signing-infos").path("info")) {
-            if (info.path("address").asText().equals(consensusAddress)) {
+            if (info.path("address").asText().startsWith(consensusAddress)) {
                 return new Standing(
                         info.path("missed_blocks_counter").asLong(),
                         Instant.parse(info.path("jailed_until").asText()),
@@ -142,8 +143,17 @@ final class SdkChain extends TestChain {
         String printed = Printed.find("(?m)^ *\\S+ (tx staking rotate-cons-pub-key .*)$", output);
         String arguments = printed.replaceFirst("--from \\S+", "--from operator");
         requireAccepted(arguments, ours.runPasted(arguments, sending()));
-        // `keys parse` prints an address in each of its forms.
-        consensusAddress = Printed.find("(cosmosvalcons1\\w+)", ours.run("keys", "parse", address(newKey)));
+        consensusAddress = withoutChecksum(address(newKey));
+    }
+
+    /** A consensus address in Bech32, up to its checksum: 32 letters of five bits each. */
+    private static String withoutChecksum(String hexAddress) {
+        BigInteger bits = new BigInteger(hexAddress, 16);
+        StringBuilder text = new StringBuilder("cosmosvalcons1");
+        for (int shift = 155; shift >= 0; shift -= 5) {
+            text.append("qpzry9x8gf2tvdw0s3jn54khce6mua7l".charAt(bits.shiftRight(shift).intValue() & 31));
+        }
+        return text.toString();
     }
 
     /** Sends a transaction of our operator, without waiting for its block. */
