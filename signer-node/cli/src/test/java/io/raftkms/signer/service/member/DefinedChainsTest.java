@@ -197,6 +197,11 @@ class DefinedChainsTest {
         connect(second);
         assertThat(signs(second)).isTrue();
         assertNothingIsRed(2);
+        assertFirstWasNeverDropped();
+        // Leadership rightly moves if a follower opens the enrolled key first.
+        if (!holdsFirstNode(members.leader())) {
+            connectFirst();
+        }
 
         String follower = members.leader().equals("b") ? "c" : "b";
         members.stop(follower);

@@ -193,8 +193,7 @@ final class StatusScene implements AutoCloseable {
 
     /** For what no command does without a terminal, and what only a crash leaves behind. */
     Answer commit(Command command) throws Exception {
-        Submission outcome = leader().member().submit(command).get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        return ((Submission.Applied) outcome).answer();
+        return TestMembers.commit(this::leader, command);
     }
 
     void define(ChainDefinition chain) {

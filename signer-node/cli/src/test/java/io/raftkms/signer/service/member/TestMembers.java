@@ -40,6 +40,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import java.util.function.Supplier;
+import io.raftkms.consensus.ledger.Answer;
 
 /**
  * Real members in this process, with homes as {@code cluster init} writes them, on loopback and in a directory on disk.
@@ -186,8 +188,19 @@ final class TestMembers implements AutoCloseable {
     }
 
     void commit(Command command) throws Exception {
-        Submission outcome = member(leader()).member().submit(command).get(START.toSeconds(), TimeUnit.SECONDS);
+        commit(() -> member(leader()), command);
+    }
+
+    /** Submits again if a change of leader has kept the command out of the log. */
+    static Answer commit(Supplier<RunningMember> leader, Command command) {
+        Submission outcome = Awaitility.await()
+                .atMost(START)
+                .pollDelay(Duration.ZERO)
+                .until(
+                        () -> leader.get().member().submit(command).get(),
+                        one -> !(one instanceof Submission.NoOutcome none && none.neverAppended()));
         assertThat(outcome).isInstanceOf(Submission.Applied.class);
+        return ((Submission.Applied) outcome).answer();
     }
 
     /** Waits until all running members have applied the same ledger. */
