@@ -24,6 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 
 /**
  * {@code raftkms chain add}. It checks the definitions, pushes the keys, and defines the chains, in this order: no key leaves
@@ -288,9 +289,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                 undefined.isEmpty()
                         ? "No definition was changed."
                         : "The cluster does not define " + String.join(", ", undefined) + " yet.");
-        if (!dryRun()) {
-            steps.forEach(step -> cluster.define(step.before(), step.added().chain()));
-        }
+        cluster.defineAll(steps.stream().map(step -> new Change(step.before(), step.added().chain())).toList());
         return pushed;
     }
 

@@ -243,6 +243,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     /** Everything that can refuse comes before the question, so that nobody stops a signer in vain. */
     private LedgerReport.Mark fromChain(
             MemberConnection connection, KeyId key, ChainReading chain, List<String> nodeSetup) {
+        requireNoRelayBesideGivenNodes(connection);
         long shown = checkedHeight(chain, key);
         String publicKey = key.publicKey().hex();
         long floor = Math.max(shown, height == null ? 0 : height);
@@ -269,6 +270,17 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         return connection
                 .onLeader(AdminRoute.IMPORT, ImportRequest.withoutFile(id, publicKey, floor, false), this::line)
                 .mark();
+    }
+
+    /** The leader reads a chain's own sources at once, so a relay could confirm the mark before the given node is asked. */
+    private void requireNoRelayBesideGivenNodes(MemberConnection connection) {
+        if (!watch.addresses().isEmpty()
+                && ChainReading.of(connection, id, List.of(), environment.clock(), this::say).sources().usesRelays()) {
+            throw refused(
+                    id + " is read through its relay, which could confirm the mark in place of the node in --rpc",
+                    "To believe only that node, give it to the chain, and repeat this command without --rpc: "
+                            + commandLine("chain set " + id) + " --rpc URL");
+        }
     }
 
     /**
@@ -327,7 +339,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                     : "";
             throw refused(
                     id + " cannot be read: " + e.getMessage(),
-                    "Give another node with --rpc, or " + withFile + "." + port);
+                    "Give another node with " + (port.isEmpty() ? "--rpc" : "`raftkms chain set " + id + " --rpc`") + ", or " + withFile + "." + port);
         }
     }
 

@@ -53,12 +53,13 @@ final class PendingRotation {
     /**
      * The log entry, if the rotation is due. Blocks.
      *
-     * @param passed a height that the validator node has finished; 0 if none is known
+     * @param reached the height of the old key's mark
+     * @param afterBlock whether the validator node has probably just finished that height
      */
-    Optional<Command.Rotate> due(long passed) throws InterruptedException {
+    Optional<Command.Rotate> due(long reached, boolean afterBlock) throws InterruptedException {
         try {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
-            ValidatorSet set = setAbove(chain, passed);
+            ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
                 obstacle = Optional.of("both keys are validators, so another validator may have registered the new"
                         + " public key. The cluster keeps the old key as long as that is a validator");
@@ -77,12 +78,19 @@ final class PendingRotation {
         }
     }
 
-    private ValidatorSet setAbove(ChainRpc chain, long passed) throws IOException, InterruptedException {
-        long deadline = nanoTime.getAsLong() + LAG.toNanos();
-        ValidatorSet set = chain.nextValidators();
-        while (set.height() == passed && nanoTime.getAsLong() - deadline < 0) {
-            TimeUnit.MILLISECONDS.sleep(LAG_CHECK_MILLIS);
-            set = chain.nextValidators();
+    /** The set above the reached height if any node has it in time; the chain may still be deciding that height. */
+    private ValidatorSet newestSet(ChainRpc chain, long reached, Duration patience) throws IOException, InterruptedException {
+        long deadline = nanoTime.getAsLong() + patience.toNanos();
+        ValidatorSet set = chain.nextValidators(reached);
+        while (set.height() == reached) {
+            try {
+                return chain.nextValidators(reached + 1);
+            } catch (IOException notYet) {
+                if (nanoTime.getAsLong() - deadline >= 0) {
+                    break;
+                }
+                TimeUnit.MILLISECONDS.sleep(LAG_CHECK_MILLIS);
+            }
         }
         return set;
     }

@@ -117,8 +117,7 @@ public final class RotationWatch {
         CompletableFuture<Boolean> readInTime = new CompletableFuture<>();
         CompletableFuture<RotationState> state = new CompletableFuture<>();
         run(one, () -> {
-            long passed = member.ledger().key(one.rotation.old()).orElseThrow().mark().height();
-            Optional<Command.Rotate> due = one.rotation.due(passed);
+            Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
             readInTime.complete(true);
             state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
             redefineIfDone(one);
@@ -151,7 +150,7 @@ public final class RotationWatch {
     private void check(Watched one) throws InterruptedException {
         if (signs(one)) {
             long began = nanoTime.getAsLong();
-            Optional<Command.Rotate> due = one.rotation.due(0);
+            Optional<Command.Rotate> due = one.rotation.due(reached(one), false);
             one.slow = nanoTime.getAsLong() - began > READ.toNanos() / 2;
             if (due.isPresent() && one.wasDue) {
                 rotate(one, due.get());
@@ -198,6 +197,10 @@ public final class RotationWatch {
 
     private boolean isDone(Watched one) {
         return member.ledger().hasRotated(one.rotation.old(), one.rotation.next().publicKey());
+    }
+
+    private long reached(Watched one) {
+        return member.ledger().key(one.rotation.old()).orElseThrow().mark().height();
     }
 
     /** Whether the old key signs here. */

@@ -138,9 +138,17 @@ public final class ChainRpc {
      * it waits for its signer.
      *
      * <p>Unlike every other read, this one is not checked: the answer names no chain, and no commit of its height exists yet.
+     *
+     * @param lowest a node that is below this height counts as failed
      */
-    public ValidatorSet nextValidators() throws IOException, InterruptedException {
-        return fromAny(NodeRpc::nextValidators);
+    public ValidatorSet nextValidators(long lowest) throws IOException, InterruptedException {
+        return fromAny(node -> {
+            ValidatorSet set = node.nextValidators();
+            if (set.height() < lowest) {
+                throw new IOException("the node is at height " + set.height() + ", but the validator has reached " + lowest);
+            }
+            return set;
+        });
     }
 
     /** The validators that could sign a commit of this chain. */

@@ -34,6 +34,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import java.net.URI;
+import java.util.ArrayList;
 
 /** A member with a real ledger reads a simulated node, whose validator set changes at block 201. */
 @Timeout(120)
@@ -50,6 +52,7 @@ class RotationWatchTest {
     private final List<String> redefined = new CopyOnWriteArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Map<String, ChainDefinition> rotating = new ConcurrentHashMap<>(Map.of(CHAIN, DEFINITION));
+    private final List<URI> addresses = new ArrayList<>();
     private FakeNode node;
     /** Runs its tasks on the caller's thread, so no read is ever late. */
     private RotationWatch watch;
@@ -58,8 +61,10 @@ class RotationWatchTest {
     void signWithTheOldKey() throws IOException {
         node = new FakeNode(CHAIN, PendingRotation.address(NEW));
         node.makes(0);
+        node.isAt(CHANGE - 2);
         node.validators(set(OLD));
         node.validatorsFrom(CHANGE, set(NEW));
+        addresses.add(node.uri());
         member.lead(1);
         member.commitAtOnce();
         member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
@@ -76,7 +81,6 @@ class RotationWatchTest {
 
     @Test
     void rotatesWhenTheNextBlockNeedsTheNewKeyAndNotBefore() {
-        node.isAt(CHANGE - 3);
         assertThat(follow()).isEqualTo(RotationState.NOT_DUE);
         assertThat(member.submitted).isEmpty();
 
@@ -101,6 +105,22 @@ class RotationWatchTest {
                 """.formatted(CHANGE - 1, PendingRotation.address(OLD)));
 
         assertThat(watchWithStoppedClock().follow(NEW)).isCompletedWithValue(RotationState.DONE);
+    }
+
+    @Test
+    void aNodeThatIsStuckNeitherHidesTheChangeNorGoesUnnoticed() throws IOException {
+        try (FakeNode stuck = new FakeNode(CHAIN, PendingRotation.address(NEW))) {
+            stuck.validators(set(OLD));
+            addresses.set(0, stuck.uri());
+            assertThat(follow()).isEqualTo(RotationState.NOT_DUE);
+            assertThat(watch.warnings()).singleElement().asString().contains("the validator has reached");
+
+            stuck.isAt(state(OLD).mark().height() - 1);
+            node.isAt(CHANGE - 1);
+            addresses.add(node.uri());
+
+            assertThat(follow()).isEqualTo(RotationState.DONE);
+        }
     }
 
     @Test
@@ -241,7 +261,7 @@ class RotationWatchTest {
         return new RotationWatch(
                 member,
                 () -> rotating,
-                chainId -> Optional.of(new ChainRpc(chainId, List.of(node.uri()), Duration.ofMinutes(1))),
+                chainId -> Optional.of(new ChainRpc(chainId, addresses, Duration.ofMinutes(1))),
                 new RotationEntries(member, nanoTime),
                 redefined::add,
                 executor,

@@ -36,7 +36,7 @@ class LoopbackRpcTest {
         assertThat(chain.validators().powers()).containsKey("AA");
         assertThat(chain.consensusState(chain.validators()).height()).isEqualTo(FakeNode.FIRST + 1);
         node.validatorsFrom(FakeNode.FIRST + 1, next);
-        assertThat(chain.nextValidators()).isEqualTo(new ValidatorSet(FakeNode.FIRST + 1, next));
+        assertThat(chain.nextValidators(0)).isEqualTo(new ValidatorSet(FakeNode.FIRST + 1, next));
     }
 
     @Test
