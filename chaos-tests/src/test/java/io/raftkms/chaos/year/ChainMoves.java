@@ -64,7 +64,13 @@ final class ChainMoves implements HostedRun {
     public void play() throws IOException, InterruptedException, ExecutionException {
         prepare();
 
-        String direct = add(second, false, "--validator", HostedMembers.freeAddress(), "--rpc", second.other().rpc());
+        String direct = add(
+                second,
+                false,
+                "--validator",
+                HostedMembers.freeAddress(),
+                "--rpc",
+                second.other().rpc());
         takeOver(second, direct, Middle.afterPrinting(" is at height "));
 
         admitRelay();

@@ -56,7 +56,10 @@ final class ChainNode {
         // A node with more than two thirds of the power commits alone, within milliseconds. With this gossip pause
         // its peer usually has the precommit before the block, and so votes for nil. It is still in time for the
         // commit.
-        Files.writeString(home.resolve("config/config.toml"), settings + """
+        Files.writeString(
+                home.resolve("config/config.toml"),
+                settings
+                        + """
                 moniker = "%s"
                 log_level = "*:error,privval:info,x/slashing:info,x/evidence:info"
                 [rpc]
@@ -76,7 +79,7 @@ final class ChainNode {
                 [tx_index]
                 indexer = "null"
                 """.formatted(
-                        name, rpcHost, rpcPort, p2pPort, peer, blockTime.toMillis(), blockTime.toMillis()));
+                                name, rpcHost, rpcPort, p2pPort, peer, blockTime.toMillis(), blockTime.toMillis()));
     }
 
     String peerAddress(String nodeId) {

@@ -57,7 +57,13 @@ final class HostedMembers implements AutoCloseable {
 
     /** Creates and starts a cluster with a new chain in its raftkms.toml. */
     void create(SdkChain chain, String validator) throws IOException, InterruptedException {
-        makeHomes("--chain-id", chain.id(), "--validator", validator, "--key", chain.ours().keyFile().toString());
+        makeHomes(
+                "--chain-id",
+                chain.id(),
+                "--validator",
+                validator,
+                "--key",
+                chain.ours().keyFile().toString());
         for (Member member : all()) {
             Signers.replace(
                     member.configuration(),
@@ -70,7 +76,8 @@ final class HostedMembers implements AutoCloseable {
 
     /** The CA's key is deleted: no command may need it. */
     private void makeHomes(String... options) throws IOException, InterruptedException {
-        List<String> init = new ArrayList<>(List.of("cluster", "init", "--out", cluster.homes().toString()));
+        List<String> init = new ArrayList<>(
+                List.of("cluster", "init", "--out", cluster.homes().toString()));
         for (int i = 0; i < NAMES.size(); i++) {
             init.addAll(List.of("--member", NAMES.get(i) + "=10.0.0." + (11 + i)));
         }

@@ -138,7 +138,10 @@ final class KeyChanges implements HostedRun {
         String output = run(List.of("chain", "rotate", chain.id(), "--backup", backup.toString(), "--yes"));
         System.out.print(output.indent(6));
         byte[] newKey = Base64.getDecoder()
-                .decode(TestChain.JSON.readTree(backup.toFile()).at("/pub_key/value").asText());
+                .decode(TestChain.JSON
+                        .readTree(backup.toFile())
+                        .at("/pub_key/value")
+                        .asText());
         String newAddress = TestChain.address(newKey);
 
         Member leader = members.leader();
@@ -182,14 +185,17 @@ final class KeyChanges implements HostedRun {
                 .atMost(Waiting.LIMIT)
                 .pollInSameThread()
                 .pollInterval(KILL_CHECK_INTERVAL)
-                .until(() -> !node.call("/validators").findValuesAsText("address").contains(oldAddress));
+                .until(() ->
+                        !node.call("/validators").findValuesAsText("address").contains(oldAddress));
         leader.process().kill9();
     }
 
     private void checkCluster(TestChain chain, byte[] oldKey, byte[] newKey, long switched)
             throws IOException, InterruptedException {
         for (Member member : members.all()) {
-            Waiting.until("a ready status on " + member.name(), () -> member.statusOnSocket().ready());
+            Waiting.until(
+                    "a ready status on " + member.name(),
+                    () -> member.statusOnSocket().ready());
         }
         Member leader = members.leader();
         JsonNode shown = Waiting.until(
@@ -206,7 +212,9 @@ final class KeyChanges implements HostedRun {
         assertThat(old.path("state").asText()).as("state of the old key").isEqualTo("sealed");
         assertThat(old.at("/mark/height").asLong()).as("the old key's mark").isLessThan(switched);
         JsonNode successor = entry(ledger, newKey);
-        assertThat(successor.at("/mark/height").asLong()).as("the new key's mark").isGreaterThan(switched);
+        assertThat(successor.at("/mark/height").asLong())
+                .as("the new key's mark")
+                .isGreaterThan(switched);
     }
 
     private static JsonNode entry(JsonNode ledger, byte[] key) {

@@ -27,9 +27,8 @@ final class KvstoreChain extends TestChain {
         ours.run("init");
         other.run("init");
         ObjectNode genesis = (ObjectNode) JSON.readTree(other.genesis().toFile());
-        ArrayNode validators = JSON.createArrayNode()
-                .add(validator(other, OTHER_POWER))
-                .add(validator(ours, OUR_POWER));
+        ArrayNode validators =
+                JSON.createArrayNode().add(validator(other, OTHER_POWER)).add(validator(ours, OUR_POWER));
         genesis.put("chain_id", id).set("validators", validators);
         connect(genesis, blockTime, other.run("show-node-id"), "proxy_app = \"kvstore\"\n");
     }

@@ -151,7 +151,8 @@ final class SdkChain extends TestChain {
         BigInteger bits = new BigInteger(hexAddress, 16);
         StringBuilder text = new StringBuilder("cosmosvalcons1");
         for (int shift = 155; shift >= 0; shift -= 5) {
-            text.append("qpzry9x8gf2tvdw0s3jn54khce6mua7l".charAt(bits.shiftRight(shift).intValue() & 31));
+            text.append("qpzry9x8gf2tvdw0s3jn54khce6mua7l"
+                    .charAt(bits.shiftRight(shift).intValue() & 31));
         }
         return text.toString();
     }

@@ -2,9 +2,9 @@ package io.raftkms.chaos.year;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.raftkms.chaos.year.TestChain.Precommit;
 import io.raftkms.chaos.year.SdkChain.Standing;
 import io.raftkms.chaos.year.Signers.Line;
+import io.raftkms.chaos.year.TestChain.Precommit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -66,7 +66,9 @@ abstract class TestChain implements AutoCloseable {
         ours.configure(blockTime, other.peerAddress(otherId), settings);
         other.configure(blockTime, "", settings);
         firstKey = Base64.getDecoder()
-                .decode(JSON.readTree(ours.keyFile().toFile()).at("/pub_key/value").asText());
+                .decode(JSON.readTree(ours.keyFile().toFile())
+                        .at("/pub_key/value")
+                        .asText());
         address = address(firstKey);
     }
 

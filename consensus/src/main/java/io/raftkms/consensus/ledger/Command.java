@@ -7,9 +7,9 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Lowering;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
-import io.raftkms.protocol.ConsensusPublicKey;
 
 /**
  * A command to the ledger in a log entry. The number of each kind is part of the log format: never change or reuse it.

@@ -15,10 +15,10 @@ import io.raftkms.consensus.ledger.wire.RaiseRecord;
 import io.raftkms.consensus.ledger.wire.ReserveRecord;
 import io.raftkms.consensus.ledger.wire.ResumeKeysRecord;
 import io.raftkms.consensus.ledger.wire.ReturnGuessRecord;
+import io.raftkms.consensus.ledger.wire.RotateRecord;
 import io.raftkms.consensus.ledger.wire.SealRecord;
 import io.raftkms.consensus.ledger.wire.SelectionRecord;
 import io.raftkms.consensus.ledger.wire.UnsealRecord;
-import io.raftkms.consensus.ledger.wire.RotateRecord;
 
 /** Converts commands to protobuf records and back; throws the same exceptions as {@link WireValues}. */
 final class CommandRecords {

@@ -8,6 +8,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Sha256;
 import java.util.ArrayList;
@@ -18,7 +19,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import io.raftkms.protocol.ConsensusPublicKey;
 
 /**
  * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a state while entries are applied. Two states

@@ -2,9 +2,9 @@ package io.raftkms.consensus.ledger;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.MarkTrust;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
 
 /**
@@ -53,8 +53,9 @@ final class Rotation {
     }
 
     private static KeyState successor(KeyState old, Command.Rotate command, long since) {
-        Enrolment enrolment =
-                old.mark().height() == 0 ? new Enrolment.NewChain(1) : new Enrolment.Floor(old.mark(), Optional.empty());
+        Enrolment enrolment = old.mark().height() == 0
+                ? new Enrolment.NewChain(1)
+                : new Enrolment.Floor(old.mark(), Optional.empty());
         KeyState next = KeyState.enrolled(command.successorId(), enrolment).with(old.pause());
         if (old.doubt().isEmpty() && !command.usedElsewhere()) {
             return next;

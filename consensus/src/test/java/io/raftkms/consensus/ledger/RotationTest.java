@@ -1,5 +1,11 @@
 package io.raftkms.consensus.ledger;
 
+import static io.raftkms.consensus.rule.Ask.NIL;
+import static io.raftkms.consensus.rule.Ask.precommit;
+import static io.raftkms.consensus.rule.Ask.prevote;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.wire.EntryRecord;
 import io.raftkms.consensus.rule.Ask;
@@ -13,11 +19,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
-import static io.raftkms.consensus.rule.Ask.NIL;
-import static io.raftkms.consensus.rule.Ask.precommit;
-import static io.raftkms.consensus.rule.Ask.prevote;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A rotation replaces a key by one entry, and the new key signs nothing that the old one could not have signed. */
 class RotationTest {
@@ -149,7 +150,8 @@ class RotationTest {
         EntryRecord.Builder wire = EntryRecord.parseFrom(CommandCodec.encode(ROTATE)).toBuilder();
         wire.getRotateBuilder().setSuccessor(WireValues.toRecord(TestKeys.key("chain-b", 2)));
 
-        assertThatThrownBy(() -> CommandCodec.decode(wire.build().toByteArray())).isInstanceOf(UnknownEntryException.class);
+        assertThatThrownBy(() -> CommandCodec.decode(wire.build().toByteArray()))
+                .isInstanceOf(UnknownEntryException.class);
     }
 
     /** The old key has a confirmed mark, and has precommitted block 31. */
@@ -161,7 +163,9 @@ class RotationTest {
 
     private String ask(KeyId key, Ask ask) {
         Answer answer = apply(new Command.Reserve(key, ask.on(CHAIN))).answer();
-        return ((Answer.Decided) answer).decision() instanceof Decision.Refuse refuse ? refuse.reason().name() : SIGNED;
+        return ((Answer.Decided) answer).decision() instanceof Decision.Refuse refuse
+                ? refuse.reason().name()
+                : SIGNED;
     }
 
     private Transition apply(Command command) {

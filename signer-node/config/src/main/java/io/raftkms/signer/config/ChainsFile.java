@@ -27,7 +27,8 @@ public final class ChainsFile {
     private static final Key<Integer> THRESHOLD =
             Key.unset("threshold", ValueTypes.integer(2, 255), "a whole key", "How many shares sign together.");
     private static final Key<List<String>> VALIDATORS = addresses("validators", "The nodes that members dial.");
-    private static final Key<List<String>> RELAYS = addresses("relays", "The nodes that relays dial: NAME:PORT[,rpc=PORT|off].");
+    private static final Key<List<String>> RELAYS =
+            addresses("relays", "The nodes that relays dial: NAME:PORT[,rpc=PORT|off].");
     private static final Key<List<String>> RPC = addresses("rpc", "RPC addresses.");
 
     private static final Table CHAIN_TABLE = new Table(

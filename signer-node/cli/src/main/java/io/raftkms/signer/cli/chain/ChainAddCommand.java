@@ -10,6 +10,8 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
+import io.raftkms.signer.service.api.ChainDraft;
+import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.PrintWriter;
@@ -23,8 +25,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.raftkms.signer.service.api.ChainDraft;
-import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 
 /**
  * {@code raftkms chain add}. It checks the definitions, pushes the keys, and defines the chains, in this order: no key leaves
@@ -289,7 +289,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                 undefined.isEmpty()
                         ? "No definition was changed."
                         : "The cluster does not define " + String.join(", ", undefined) + " yet.");
-        cluster.defineAll(steps.stream().map(step -> new Change(step.before(), step.added().chain())).toList());
+        cluster.defineAll(steps.stream()
+                .map(step -> new Change(step.before(), step.added().chain()))
+                .toList());
         return pushed;
     }
 

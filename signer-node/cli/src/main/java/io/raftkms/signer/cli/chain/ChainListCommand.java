@@ -53,8 +53,8 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
         table.print(out);
         result.chains().stream()
                 .filter(chain -> chain.status() != null && chain.status().nextKey() != null)
-                .forEach(chain -> out.println(
-                        "A rotation of " + chain.chainId() + " to key " + chain.status().nextKey() + " is pending."));
+                .forEach(chain -> out.println("A rotation of " + chain.chainId() + " to key "
+                        + chain.status().nextKey() + " is pending."));
         result.chains().stream()
                 .flatMap(chain -> chain.unreachable().stream())
                 .distinct()

@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import java.io.PrintWriter;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -9,8 +8,10 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import java.io.PrintWriter;
@@ -21,7 +22,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import io.raftkms.signer.service.api.ChainDraft;
 
 /**
  * {@code raftkms chain rename}. Its steps are in an order that lets a repeated command recognize its own work:
@@ -181,9 +181,9 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             return false;
         }
         String answer = new TerminalQuestion(MessageCode.DEFINITION_REFUSED, "--new-chain or --has-signed")
-                .ask(
-                        "Has this key ever signed on " + newId + ", with any signer? Type \"never\" if that chain starts at height 1 and"
-                                + " the key has not, or \"yes\" if it has or may have: ");
+                .ask("Has this key ever signed on " + newId
+                        + ", with any signer? Type \"never\" if that chain starts at height 1 and"
+                        + " the key has not, or \"yes\" if it has or may have: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {
             throw refused(
                     "the answer was neither \"never\" nor \"yes\"; nothing was changed",
@@ -193,7 +193,11 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     }
 
     private static ChainDefinition withoutNodes(ChainDefinition chain) {
-        return new ChainDraft(chain).validators(List.of()).relays(List.of()).removed(false).definition();
+        return new ChainDraft(chain)
+                .validators(List.of())
+                .relays(List.of())
+                .removed(false)
+                .definition();
     }
 
     private String line(String configuration) {

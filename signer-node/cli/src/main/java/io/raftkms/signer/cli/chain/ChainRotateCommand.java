@@ -13,11 +13,11 @@ import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDefinition.NextKey;
 import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyHoldersRequest;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.calls.AdminRoute;
-import io.raftkms.signer.service.api.ChainDefinition.NextKey;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,8 +78,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--never-signed",
-            description = "With --key or --public-key: state that this key has never signed on the chain, and that no other"
-                    + " signer has it.")
+            description =
+                    "With --key or --public-key: state that this key has never signed on the chain, and that no other"
+                            + " signer has it.")
     private boolean neverSigned;
 
     @Option(
@@ -147,7 +148,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         if (!key.isGiven()) {
             requireSigning(chain, ledger, checks);
         }
-        try (GivenKey next = key.isGiven() ? key.read(environment, form(chain.threshold())) : generate(connection, chain)) {
+        try (GivenKey next =
+                key.isGiven() ? key.read(environment, form(chain.threshold())) : generate(connection, chain)) {
             if (next.publicKey().equals(chain.key().publicKey())) {
                 throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
             }
@@ -168,8 +170,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 requireNeverSigned();
             }
             KeyPush.Result pushed = KeyPush.orElse(
-                    () -> push(connection).give(List.of(next), dryRun()),
-                    "No rotation of " + id + " is pending yet.");
+                    () -> push(connection).give(List.of(next), dryRun()), "No rotation of " + id + " is pending yet.");
             if (dryRun()) {
                 return new Result(true, id, PLANNED, null, null, null, next.threshold(), null, backup(), pushed, null);
             }
@@ -194,7 +195,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                     || !Objects.equals(form(threshold), threshold)) {
                 throw new CommandException(
                         MessageCode.ROTATION_REFUSED,
-                        id + " already rotates to key " + ConsensusAddress.of(after.key().publicKey())
+                        id + " already rotates to key "
+                                + ConsensusAddress.of(after.key().publicKey())
                                 + (threshold == null ? " (whole)" : " (threshold " + threshold + ")"),
                         "To continue that rotation, give neither a key nor a form. For another one, first run: "
                                 + commandLine("chain rotate " + id + " --cancel"));
@@ -227,8 +229,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         }
         ChainDefinition wanted = new ChainDraft(chain).next(null).definition();
         cluster.check(chain, wanted);
-        say("warning: cancel only if the transaction was not sent and never will be. Otherwise the chain changes to a key"
-                + " that the cluster does not sign with, and the validator misses every block.");
+        say(
+                "warning: cancel only if the transaction was not sent and never will be. Otherwise the chain changes to a key"
+                        + " that the cluster does not sign with, and the validator misses every block.");
         if (!key.yes() && !dryRun()) {
             new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
                     .require("not sent", "Type \"not sent\" to cancel the rotation: ", "\"not sent\"");
@@ -271,7 +274,10 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     /** A key in a file must not replace a key in a device unless the operator asks for that. */
     private void requireInFiles(MemberConnection connection, ConsensusPublicKey present) {
-        connection.call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(present.hex()), List.of())).holders().stream()
+        connection
+                .call(AdminRoute.KEY_HOLDERS, new KeyHoldersRequest(List.of(present.hex()), List.of()))
+                .holders()
+                .stream()
                 .flatMap(holder -> holder.holdings().stream())
                 .filter(held -> held.threshold() == null && held.problem() == null && !held.inFile())
                 .findFirst()
@@ -295,8 +301,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         new TerminalQuestion(MessageCode.ROTATION_REFUSED, "--never-signed")
                 .require(
                         "never",
-                        "The cluster takes no state file for the new key. Type \"never\" if the key has never signed on " + id
-                                + ", and no other signer has it: ",
+                        "The cluster takes no state file for the new key. Type \"never\" if the key has never signed on "
+                                + id + ", and no other signer has it: ",
                         "\"never\"; nothing was changed");
     }
 
@@ -355,14 +361,18 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         }
         String form = result.threshold() == null ? "whole" : "in shares with threshold " + result.threshold();
         switch (result.state()) {
-            case PLANNED -> out.println(id + " would rotate to a new key, " + form
-                    + (result.backup() == null ? "." : ", with a backup in " + result.backup() + "."));
-            case PENDING -> out.println(id + (dryRun() ? " has a pending rotation" : " is ready to rotate") + " to key " + result.address() + ", " + form + ".");
-            case SWITCHED -> out.println(
-                    "The cluster already signs for " + id + " with the new key " + result.address() + ". Send nothing.");
+            case PLANNED ->
+                out.println(id + " would rotate to a new key, " + form
+                        + (result.backup() == null ? "." : ", with a backup in " + result.backup() + "."));
+            case PENDING ->
+                out.println(id + (dryRun() ? " has a pending rotation" : " is ready to rotate") + " to key "
+                        + result.address() + ", " + form + ".");
+            case SWITCHED ->
+                out.println("The cluster already signs for " + id + " with the new key " + result.address()
+                        + ". Send nothing.");
             case CANCELLED -> {
-                out.println("The rotation of " + id + " to key " + result.address()
-                        + (dryRun() ? " would be" : " is") + " cancelled. No key file is deleted.");
+                out.println("The rotation of " + id + " to key " + result.address() + (dryRun() ? " would be" : " is")
+                        + " cancelled. No key file is deleted.");
                 out.println("If the transaction was sent after all, run this at once:");
                 out.println("  " + result.undo());
             }
@@ -372,7 +382,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             if (result.backup() != null) {
                 out.println("The backup is " + result.backup() + ". Move it off this host before you go on.");
             }
-            out.println("Send this transaction, with the chain's program for DAEMON and the validator's account for OPERATOR:");
+            out.println(
+                    "Send this transaction, with the chain's program for DAEMON and the validator's account for OPERATOR:");
             out.println("  " + result.transaction());
             out.println("The cluster switches keys when the chain does. Leave the node running. To follow it: "
                     + commandLine("chain show " + id));

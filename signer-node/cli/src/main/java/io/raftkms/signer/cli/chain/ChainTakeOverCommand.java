@@ -275,7 +275,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     /** The leader reads a chain's own sources at once, so a relay could confirm the mark before the given node is asked. */
     private void requireNoRelayBesideGivenNodes(MemberConnection connection) {
         if (!watch.addresses().isEmpty()
-                && ChainReading.of(connection, id, List.of(), environment.clock(), this::say).sources().usesRelays()) {
+                && ChainReading.of(connection, id, List.of(), environment.clock(), this::say)
+                        .sources()
+                        .usesRelays()) {
             throw refused(
                     id + " is read through its relay, which could confirm the mark in place of the node in --rpc",
                     "To believe only that node, give it to the chain, and repeat this command without --rpc: "
@@ -339,7 +341,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                     : "";
             throw refused(
                     id + " cannot be read: " + e.getMessage(),
-                    "Give another node with " + (port.isEmpty() ? "--rpc" : "`raftkms chain set " + id + " --rpc`") + ", or " + withFile + "." + port);
+                    "Give another node with " + (port.isEmpty() ? "--rpc" : "`raftkms chain set " + id + " --rpc`")
+                            + ", or " + withFile + "." + port);
         }
     }
 

@@ -58,9 +58,7 @@ final class ChainText {
 
     /** Each as {@link RelayNode#text}. */
     static List<String> relays(ChainDefinition chain) {
-        return chain.relays().stream()
-                .map(RelayNode::text)
-                .toList();
+        return chain.relays().stream().map(RelayNode::text).toList();
     }
 
     /** @param merged the configuration of the asked member with this chain in it, for the identity of a Noise link */

@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.TerminalQuestion;
@@ -17,13 +18,12 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.SoftsignKeyFile;
-import java.util.List;
-import io.raftkms.protocol.files.SecretSeed;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
@@ -37,8 +37,9 @@ final class KeyBackup {
     @Option(
             names = "--backup",
             paramLabel = "FILE",
-            description = "Write the new key to this file (mode 0600), which is never overwritten. Without a passphrase,"
-                    + " it has the form of a priv_validator_key.json.")
+            description =
+                    "Write the new key to this file (mode 0600), which is never overwritten. Without a passphrase,"
+                            + " it has the form of a priv_validator_key.json.")
     private Path file;
 
     @Option(
@@ -161,7 +162,9 @@ final class KeyBackup {
             }
         } catch (IOException e) {
             throw new CommandException(
-                    MessageCode.FILE_NOT_WRITTEN, to + " cannot be written: " + Text.reason(e) + "; no key was sent", e);
+                    MessageCode.FILE_NOT_WRITTEN,
+                    to + " cannot be written: " + Text.reason(e) + "; no key was sent",
+                    e);
         } finally {
             Arrays.fill(content, (byte) 0);
         }

@@ -89,9 +89,7 @@ public final class KeyOptions {
         require(
                 !piped || System.console() == null,
                 "--key - reads the key from a pipe, such as `gpg -d key.gpg | raftkms chain add …`; a terminal would show it");
-        return piped
-                ? GivenKey.ofStandardInput(System.in, form)
-                : GivenKey.ofFile(environment.path(file), form);
+        return piped ? GivenKey.ofStandardInput(System.in, form) : GivenKey.ofFile(environment.path(file), form);
     }
 
     void checkThreshold() {

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import java.util.function.Supplier;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.chain.PushPlan.Item;
@@ -31,6 +30,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Pushes keys through the member of this host: lists the receivers with their fingerprints, asks the operator, and has the
@@ -322,7 +322,10 @@ public final class KeyPush {
                         holder.id(),
                         holder.fingerprint(),
                         items.stream().map(Item::gift).filter(Objects::nonNull).toList(),
-                        items.stream().filter(item -> item.gift() == null).map(Item::address).toList()));
+                        items.stream()
+                                .filter(item -> item.gift() == null)
+                                .map(Item::address)
+                                .toList()));
             }
         }
         plan.problems()

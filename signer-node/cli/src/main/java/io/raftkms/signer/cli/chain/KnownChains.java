@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.chain.RpcSources;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -16,6 +15,7 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.RelayDefinition;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.chain.RpcSources;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;

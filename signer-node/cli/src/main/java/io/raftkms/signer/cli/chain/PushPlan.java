@@ -207,9 +207,9 @@ final class PushPlan implements AutoCloseable {
                                         .isPresent())
                                 .count()
                         < chain.threshold()) {
-            notes.add(
-                    "Fewer than " + chain.threshold() + " reachable members have a share of " + chain.id()
-                            + ", so no share can be repaired. Start the members that have one, or give each member its own share with chain " + (chain.next() ? "rotate." : "add."));
+            notes.add("Fewer than " + chain.threshold() + " reachable members have a share of " + chain.id()
+                    + ", so no share can be repaired. Start the members that have one, or give each member its own share with chain "
+                    + (chain.next() ? "rotate." : "add."));
         } else if (chain.threshold() != null) {
             lacking.forEach(holder -> add(new Item(holder, address, "empty share file", null, chain.id())));
             reachable().stream()
@@ -227,9 +227,11 @@ final class PushPlan implements AutoCloseable {
                     .filter(holder ->
                             holder.holding(address).filter(KeyHolding::inFile).isPresent())
                     .toList();
-            problems.add(report.asked().name() + " does not have the " + (chain.next() ? "next " : "") + "key of " + chain.id()
+            problems.add(report.asked().name() + " does not have the " + (chain.next() ? "next " : "") + "key of "
+                    + chain.id()
                     + (having.isEmpty()
-                            ? ", and no reachable member has it in a file; repeat chain " + (chain.next() ? "rotate" : "add") + " with --key and its key file"
+                            ? ", and no reachable member has it in a file; repeat chain "
+                                    + (chain.next() ? "rotate" : "add") + " with --key and its key file"
                             : "; run this command on " + having.get(0).name()));
         }
     }

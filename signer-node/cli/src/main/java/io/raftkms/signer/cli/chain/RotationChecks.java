@@ -14,18 +14,18 @@ import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
-import io.raftkms.signer.service.rpc.ValidatorSet;
-import java.util.Map;
-import java.util.Objects;
-import java.util.function.Predicate;
 import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * What must hold before an operator sends the transaction of a rotation, which no chain can take back. Every method fails
@@ -37,14 +37,16 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
 
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
     void requireRpc(String setCommand) {
-        String advice = "Name the RPC address of a node of this chain, best the validator's own, with " + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + " of: " + setCommand;
+        String advice = "Name the RPC address of a node of this chain, best the validator's own, with "
+                + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + " of: " + setCommand;
         boolean configured = !chain.relays().isEmpty()
                 || DefinedChains.addTo(connection.configuration(), Map.of(chain.id(), chain))
                         .chain(chain.id())
                         .flatMap(ChainSettings::commits)
                         .isPresent();
         ClusterReport status = configured
-                ? await(report -> observed(report).filter(RotationChecks::answers).isPresent())
+                ? await(report ->
+                        observed(report).filter(RotationChecks::answers).isPresent())
                 : connection.status();
         Optional<ChainObservation> seen = observed(status);
         if (seen.isEmpty()) {
@@ -56,7 +58,8 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         if (!answers(seen.get())) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
-                    "the leader cannot read " + chain.id() + " by RPC, so it could not see when the chain changes the key: "
+                    "the leader cannot read " + chain.id()
+                            + " by RPC, so it could not see when the chain changes the key: "
                             + Objects.requireNonNullElse(seen.get().trouble(), "no answer yet"),
                     "Fix the node and repeat the command. " + advice);
         }
@@ -66,7 +69,8 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
     void requireOnNoOtherChain(ConsensusPublicKey key) {
         connection.status().answering().stream()
                 .flatMap(member -> member.facts().keys().stream())
-                .filter(held -> held.publicKey().equals(key.hex()) && !held.chainId().equals(chain.id()))
+                .filter(held ->
+                        held.publicKey().equals(key.hex()) && !held.chainId().equals(chain.id()))
                 .findFirst()
                 .ifPresent(held -> {
                     throw ChainChanges.keyInUse(key, held.chainId());
@@ -79,17 +83,16 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         String present = ConsensusAddress.of(chain.key().publicKey()).hex();
         Optional<String> why;
         try {
-            why = ChainReading.of(connection, chain.id(), List.of(), clock, say)
-                    .require(rpc -> {
-                        Commit commit = rpc.commit(rpc.current().height());
-                        ValidatorSet validators = rpc.validators(commit);
-                        if (commit.signers().contains(address)) {
-                            return Optional.of("has signed block " + commit.height() + " of " + chain.id());
-                        }
-                        return validators.contains(address) && validators.contains(present)
-                                ? Optional.of("belongs to another validator of " + chain.id())
-                                : Optional.empty();
-                    });
+            why = ChainReading.of(connection, chain.id(), List.of(), clock, say).require(rpc -> {
+                Commit commit = rpc.commit(rpc.current().height());
+                ValidatorSet validators = rpc.validators(commit);
+                if (commit.signers().contains(address)) {
+                    return Optional.of("has signed block " + commit.height() + " of " + chain.id());
+                }
+                return validators.contains(address) && validators.contains(present)
+                        ? Optional.of("belongs to another validator of " + chain.id())
+                        : Optional.empty();
+            });
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
@@ -123,8 +126,9 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
                                 && member.facts().keys().contains(MemberFacts.Key.of(next, true))))
                 .toList();
         boolean hopeless = !unreachable.isEmpty() || !pushed.repairs().isEmpty();
-        List<String> unusable =
-                hopeless ? List.of() : lacking.apply(await(report -> lacking.apply(report).isEmpty()));
+        List<String> unusable = hopeless
+                ? List.of()
+                : lacking.apply(await(report -> lacking.apply(report).isEmpty()));
         if (hopeless || !unusable.isEmpty()) {
             String cause = !unreachable.isEmpty()
                     ? "there is no answer from " + String.join(", ", unreachable)

@@ -14,6 +14,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.admin.LedgerCommands;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.definitions.DefinedChains;
@@ -37,7 +38,6 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import io.raftkms.signer.service.api.ChainDraft;
 
 /** The homes of the new cluster that replaces a cluster of one. */
 final class GrowthHomes {

@@ -7,7 +7,6 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
@@ -36,7 +35,6 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -324,10 +322,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     MessageCode.RECOVERY_SOURCE_UNUSABLE, "the sources define chains, which have to be verified", next);
         }
         SalvagedDefinitions found = SalvagedDefinitions.of(
-                offered,
-                sources.get(0).clusterId(),
-                RecoverySource.newestMembers(sources),
-                authorities());
+                offered, sources.get(0).clusterId(), RecoverySource.newestMembers(sources), authorities());
         for (SignedDefinition one : found.taken()) {
             say("the definition of " + one.statement().chain().id() + " was signed by "
                     + one.statement().member() + ", and is in "
@@ -575,7 +570,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                                     + " state file is outdated"));
             if (chain.next() != null) {
                 out.println("chain    " + chain.id() + ": a rotation is pending, and also needs the key "
-                        + chain.next().publicKey() + "; push it after step 3 with --key of: raftkms chain rotate " + chain.id());
+                        + chain.next().publicKey() + "; push it after step 3 with --key of: raftkms chain rotate "
+                        + chain.id());
             }
         }
         relays.forEach(name -> out.println("relay    " + name + ": has to be admitted again"));

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.recovery;
 
-import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -8,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
+import io.raftkms.signer.service.api.ChainDefinition;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -99,7 +99,8 @@ final class LedgerWalk {
             see(new SeenKey(seal.key(), HeightRoundStep.ZERO, true, false));
         }
         if (command instanceof Command.Rotate rotate) {
-            HeightRoundStep reached = seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
+            HeightRoundStep reached =
+                    seen.containsKey(rotate.key()) ? seen.get(rotate.key()).highest() : HeightRoundStep.ZERO;
             see(new SeenKey(rotate.key(), reached, true, false));
             see(at(rotate.successorId(), reached));
         }

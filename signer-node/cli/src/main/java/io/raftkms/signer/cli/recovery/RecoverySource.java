@@ -1,9 +1,7 @@
 package io.raftkms.signer.cli.recovery;
 
-import io.raftkms.consensus.MemberId;
-import java.util.Comparator;
-import java.util.stream.Collectors;
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Snapshot;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
@@ -28,12 +26,14 @@ import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**

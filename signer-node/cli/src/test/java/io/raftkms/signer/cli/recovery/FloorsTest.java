@@ -1,25 +1,25 @@
 package io.raftkms.signer.cli.recovery;
 
-import io.raftkms.consensus.MemberId;
-import io.raftkms.consensus.names.HostPort;
-import io.raftkms.consensus.storage.LogInspection;
-import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDraft;
-import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.storage.LogInspection;
 import io.raftkms.consensus.storage.StateInspection;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.cli.recovery.RecoverySource.SeenKey;
+import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FloorsTest {
@@ -170,7 +170,9 @@ class FloorsTest {
                 "entry " + lastIndex,
                 List.of(),
                 List.of(),
-                Stream.of(members).map(id -> new LogInspection.Known(id, port, port)).toList(),
+                Stream.of(members)
+                        .map(id -> new LogInspection.Known(id, port, port))
+                        .toList(),
                 List.of(),
                 new VoteTimes(),
                 Set.of(),

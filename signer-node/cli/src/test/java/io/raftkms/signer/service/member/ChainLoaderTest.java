@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.api.ChainDraft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +14,7 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -73,9 +73,12 @@ class ChainLoaderTest {
         KeyId old = define("rotating", push(), List.of(NODE));
         LoadedChains before = change(loader.first(file(""), copy(), stores));
         KeyId next = new KeyId("rotating", push());
-        ChainDefinition.NextKey announced = new ChainDefinition.NextKey(next.publicKey().hex(), null);
+        ChainDefinition.NextKey announced =
+                new ChainDefinition.NextKey(next.publicKey().hex(), null);
 
-        defined.put("rotating", new ChainDraft(defined.get("rotating")).next(announced).definition());
+        defined.put(
+                "rotating",
+                new ChainDraft(defined.get("rotating")).next(announced).definition());
         LoadedChains pending = change(before);
         defined.put("rotating", defined.get("rotating").rotated().orElseThrow());
         LoadedChains after = change(pending);
@@ -86,7 +89,9 @@ class ChainLoaderTest {
         assertThat(before.plan().differing(pending.plan())).isEmpty();
         assertThat(pending.plan().differing(after.plan())).isEmpty();
         assertThat(after.plan().differing(pending.plan())).isEmpty();
-        assertThat(before.plan().differing(after.plan())).as("a key that was not announced").hasSize(1);
+        assertThat(before.plan().differing(after.plan()))
+                .as("a key that was not announced")
+                .hasSize(1);
     }
 
     @Test

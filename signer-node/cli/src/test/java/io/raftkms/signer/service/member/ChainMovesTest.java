@@ -1,17 +1,15 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.consensus.cluster.Submission;
-import io.raftkms.consensus.rule.Enrolment;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.signer.service.api.ChainDraft;
-import java.util.Optional;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.storage.DurableFiles;
@@ -30,6 +28,7 @@ import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.DefineChainRequest;
 import io.raftkms.signer.service.api.DefinitionsReport;
 import io.raftkms.signer.service.calls.AdminRoute;
@@ -49,6 +48,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -272,7 +272,13 @@ class ChainMovesTest {
 
         assertThat(definitions("new/x").chains()).isEqualTo(before);
         assertThat(states("new/x"))
-                .containsExactly("aged paused", "aged sealed", CHAIN + " sealed", "chain-2 paused", "gone sealed", "prepared paused");
+                .containsExactly(
+                        "aged paused",
+                        "aged sealed",
+                        CHAIN + " sealed",
+                        "chain-2 paused",
+                        "gone sealed",
+                        "prepared paused");
         assertThat(successors.get(0).member().ledger().keys())
                 .filteredOn(KeyState::lacksStateFile)
                 .extracting(key -> key.key().chainId())
@@ -301,11 +307,12 @@ class ChainMovesTest {
 
         importInto("new/y", steps);
 
-        soon().untilAsserted(() ->
-                assertThat(states("new/z")).containsExactly("aged enrolled", "aged sealed", CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
+        soon().untilAsserted(() -> assertThat(states("new/z"))
+                .containsExactly("aged enrolled", "aged sealed", CHAIN + " sealed", "chain-2 enrolled", "gone sealed"));
         soon().untilAsserted(() -> assertThat(definitions("new/y").chains()).isEqualTo(before));
         scene.works("chain take-over prepared --new-chain --no-wait -c new/y/raftkms.toml");
-        soon().untilAsserted(() -> assertThat(scene.run("cluster status -c new/z/raftkms.toml").out())
+        soon().untilAsserted(() -> assertThat(
+                        scene.run("cluster status -c new/z/raftkms.toml").out())
                 .contains("rotation pending")
                 .doesNotContain("missing or unusable"));
     }
@@ -316,7 +323,8 @@ class ChainMovesTest {
         KeyId sealed = scene.key().key();
         HeightRoundStep floor = HeightRoundStep.endOf(scene.key().mark().height());
         works("a", "chain rename " + CHAIN + " chain-2 --yes --new-chain");
-        String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z")).out();
+        String steps = works("a", "cluster grow --yes --out new" + members("x", "y", "z"))
+                .out();
         scene.stop("a");
         startSuccessors("x", "y", "z");
         // An inherited key is first enrolled as paused, and then sealed.
@@ -429,7 +437,8 @@ class ChainMovesTest {
                 false,
                 false,
                 false,
-                false, null);
+                false,
+                null);
     }
 
     /** Returns when every member has the definition. */

@@ -1,5 +1,10 @@
 package io.raftkms.signer.service.member;
 
+import static io.raftkms.signer.service.member.StatusScene.CHAIN;
+import static io.raftkms.signer.service.member.StatusScene.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -8,14 +13,9 @@ import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.member.StatusScene.Run;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
-import static io.raftkms.signer.service.member.StatusScene.CHAIN;
-import static io.raftkms.signer.service.member.StatusScene.soon;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.raftkms.consensus.ledger.Command;
-import io.raftkms.signer.service.member.StatusScene.Run;
 import io.raftkms.signer.service.rpc.FakeNode;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +57,8 @@ class ChainRotateCommandTest {
         String shares = ROTATE + " --threshold 2 --backup shares.key --backup-passphrase-file pass";
         String transaction = transaction(works("a", shares));
         assertThat(transaction(works("a", shares))).isEqualTo(transaction);
-        assertThat(scene.works("softsign decrypt %1$s/shares.key %1$s/plain.key --passphrase-file %1$s/pass".formatted(directory)))
+        assertThat(scene.works("softsign decrypt %1$s/shares.key %1$s/plain.key --passphrase-file %1$s/pass"
+                        .formatted(directory)))
                 .contains(PublicKeyText.cosmosJson(next().publicKey()));
         switched(old);
     }
@@ -86,7 +87,8 @@ class ChainRotateCommandTest {
     private ChainDefinition pendingWhileAMemberIsDown() throws Exception {
         String down = scene.report("a").leader().equals("c") ? "b" : "c";
         // Without --yes, the command ends after the backup and before the push.
-        assertThat(on("a", "chain rotate " + CHAIN + " --backup new.json").exitCode()).isNotZero();
+        assertThat(on("a", "chain rotate " + CHAIN + " --backup new.json").exitCode())
+                .isNotZero();
         byte[] backup = Files.readAllBytes(directory.resolve("new.json." + CHAIN + ".unfinished"));
         assertThat(definition().next()).isNull();
         scene.stop(down);
@@ -102,7 +104,8 @@ class ChainRotateCommandTest {
 
         String transaction = transaction(works("a", ROTATE));
         assertThat(transaction).contains(PublicKeyText.cosmosJson(next().publicKey()));
-        assertThat(scene.works("softsign show " + directory.resolve("new.json"))).contains(address(next()));
+        assertThat(scene.works("softsign show " + directory.resolve("new.json")))
+                .contains(address(next()));
         assertThat(transaction(works(down, ROTATE + " --backup new.json"))).isEqualTo(transaction);
         refused("a", ROTATE + " --backup another.json", "is not its backup");
         refused("a", ROTATE + " --threshold 2", "already rotates");
@@ -119,7 +122,8 @@ class ChainRotateCommandTest {
             assertThat(status.chains()).extracting(ChainStatus::nextKey).containsExactly(address(next()));
         });
         assertThat(works("a", "chain show " + CHAIN).out()).contains("rotates to", address(next()));
-        Files.writeString(directory.resolve("before.toml"), works("a", "chain export").out());
+        Files.writeString(
+                directory.resolve("before.toml"), works("a", "chain export").out());
         works("a", "chain set " + CHAIN + " --raw-bytes");
         works("a", "chain apply before.toml --yes");
         works("a", "state export --out pending.json --chain-id " + CHAIN);
@@ -188,7 +192,8 @@ class ChainRotateCommandTest {
     }
 
     private ChainDefinition definition() {
-        try (AdminClient client = new AdminClient(scene.configuration("a").admin().socket())) {
+        try (AdminClient client =
+                new AdminClient(scene.configuration("a").admin().socket())) {
             return client.get(AdminRoute.DEFINITIONS).chain(CHAIN).orElseThrow();
         }
     }

@@ -413,7 +413,8 @@ class DefinedChainsTest {
                 false,
                 false,
                 false,
-                false, null);
+                false,
+                null);
     }
 
     private void define(ChainDefinition chain) {

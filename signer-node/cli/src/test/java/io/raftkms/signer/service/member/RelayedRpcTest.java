@@ -69,6 +69,8 @@ class RelayedRpcTest {
 
         rpc.network(CHAIN);
         rpc.times(height -> Instant.now());
+        assertThat(scene.run(onA(TAKE_OVER + " --rpc " + rpc.uri())).err())
+                .contains("RK-2545", "read through its relay");
         CompletableFuture<Run> takeOver =
                 CompletableFuture.supplyAsync(() -> scene.run(onA(TAKE_OVER + " --wait 120")));
         soon().until(() -> takeOver.isDone() || !scene.report("a").keys().isEmpty());

@@ -7,6 +7,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.cluster.Submission;
+import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
@@ -38,10 +39,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import org.awaitility.Awaitility;
 import java.util.function.Supplier;
-import io.raftkms.consensus.ledger.Answer;
+import org.awaitility.Awaitility;
 
 /**
  * Real members in this process, with homes as {@code cluster init} writes them, on loopback and in a directory on disk.

@@ -1,14 +1,14 @@
 package io.raftkms.signer.service.admin;
 
 import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.service.report.DefinedChain;
-import io.raftkms.consensus.message.CommandException;
-import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -158,7 +158,10 @@ public final class ChainChanges {
         int host = Math.max(address.lastIndexOf('@'), address.lastIndexOf('/')) + 1;
         int colon = address.lastIndexOf(':');
         return "port " + address.substring(colon + 1) + " on "
-                + address.substring(host, colon).replace("[", "").replace("]", "").toLowerCase(Locale.ROOT);
+                + address.substring(host, colon)
+                        .replace("[", "")
+                        .replace("]", "")
+                        .toLowerCase(Locale.ROOT);
     }
 
     /** The node on a port of a relay's host. */

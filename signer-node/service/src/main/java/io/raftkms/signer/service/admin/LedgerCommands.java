@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.admin;
 
-import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -35,6 +34,7 @@ import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.chain.MarkCheck;
 import io.raftkms.signer.service.export.SealedFile;
 import io.raftkms.signer.service.origin.FirstMarks;
+import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.status.ClusterView;
 import io.vertx.ext.web.Router;
 import java.util.List;

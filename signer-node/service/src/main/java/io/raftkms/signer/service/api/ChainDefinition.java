@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.api;
 
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -10,9 +11,8 @@ import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.Optional;
-import io.raftkms.consensus.ledger.LedgerState;
+import java.util.Set;
 
 /**
  * A chain as the cluster defines it for all members. It never names a path, a module, a credential or a unix socket:
@@ -97,7 +97,8 @@ public record ChainDefinition(
         validators = validators.stream().map(ChainDefinition::validator).toList();
         relays = List.copyOf(relays);
         rpc = rpc.stream().map(ChainDefinition::rpc).toList();
-        List<String> relayed = relays.stream().map(node -> node.relay() + ":" + node.port()).toList();
+        List<String> relayed =
+                relays.stream().map(node -> node.relay() + ":" + node.port()).toList();
         for (List<?> addresses : List.of(validators, relayed, rpc)) {
             require(
                     addresses.size() <= MOST_ADDRESSES,
@@ -122,14 +123,19 @@ public record ChainDefinition(
     /** The chain as it is once its pending rotation is done; empty if there is none. */
     public Optional<ChainDefinition> rotated() {
         return Optional.ofNullable(next)
-                .map(key -> new ChainDraft(this).key(key.publicKey(), key.threshold()).next(null).definition());
+                .map(key -> new ChainDraft(this)
+                        .key(key.publicKey(), key.threshold())
+                        .next(null)
+                        .definition());
     }
 
     /**
      * The chain with the key that signs now. The ledger rotates first, and the definition is replaced a moment later.
      */
     public ChainDefinition inEffect(LedgerState ledger) {
-        return rotated().filter(after -> ledger.hasRotated(key(), after.key().publicKey())).orElse(this);
+        return rotated()
+                .filter(after -> ledger.hasRotated(key(), after.key().publicKey()))
+                .orElse(this);
     }
 
     /** The same chain under another id. */

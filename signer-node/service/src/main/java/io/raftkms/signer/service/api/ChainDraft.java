@@ -113,6 +113,18 @@ public final class ChainDraft {
     /** @throws IllegalArgumentException with a sentence for operators, if the settings do not fit together */
     public ChainDefinition definition() {
         return new ChainDefinition(
-                id, publicKey, threshold, validators, relays, rpc, maxHeight, sharedKey, rawBytes, guessVotes, stopOnForeignSignature, removed, next);
+                id,
+                publicKey,
+                threshold,
+                validators,
+                relays,
+                rpc,
+                maxHeight,
+                sharedKey,
+                rawBytes,
+                guessVotes,
+                stopOnForeignSignature,
+                removed,
+                next);
     }
 }

@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.signer.service.api.RelayReadReport;
-import io.raftkms.signer.service.api.RelayReadRequest;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AdmitReport;
@@ -40,6 +38,8 @@ import io.raftkms.signer.service.api.ProcessReport;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
+import io.raftkms.signer.service.api.RelayReadReport;
+import io.raftkms.signer.service.api.RelayReadRequest;
 import io.raftkms.signer.service.api.RelaysReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.keys;
 
-import java.util.HashMap;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.PlainCause;
@@ -26,10 +25,12 @@ import io.raftkms.signer.service.calls.PeerCalls.TakenKeys;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.peer.PeerCall;
 import java.io.IOException;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +43,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
-import java.security.cert.CertificateException;
 
 /**
  * Sends keys to other members for a command on this member's own socket. Nothing else calls it, so no member pushes by
@@ -194,7 +194,8 @@ public final class KeySender {
                     try {
                         gifts.add(secrets.giftFor(defined.get(address)));
                     } catch (KeyFaultException e) {
-                        problems.add(member.self().name() + " cannot send the key of " + defined.get(address).id() + ": " + e.getMessage());
+                        problems.add(member.self().name() + " cannot send the key of "
+                                + defined.get(address).id() + ": " + e.getMessage());
                     }
                 }
                 outcomes.add(
@@ -243,7 +244,8 @@ public final class KeySender {
     static String undelivered(String name, Throwable failure) {
         for (Throwable inner = failure; inner != null; inner = inner.getCause()) {
             if (inner instanceof SSLException || inner instanceof CertificateException) {
-                return name + " has shown a certificate that is not the confirmed one, or TLS has failed: " + cause(failure);
+                return name + " has shown a certificate that is not the confirmed one, or TLS has failed: "
+                        + cause(failure);
             }
         }
         return name + " is unreachable: " + cause(failure);

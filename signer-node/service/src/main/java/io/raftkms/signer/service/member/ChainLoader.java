@@ -213,9 +213,15 @@ final class ChainLoader {
         }
 
         private void addKeys(ChainDefinition chain) {
-            Optional<LoadedChains> unchanged = before.filter(old -> !filesChanged && chain.equals(old.definitions().get(chain.id())));
-            add(definedKeys, unchanged.map(old -> old.definedKeys().get(chain.id())).orElseGet(() -> keyOf(chain)));
-            chain.rotated().ifPresent(after -> add(nextKeys, unchanged.map(old -> old.nextKeys().get(chain.id())).orElseGet(() -> keyOf(after))));
+            Optional<LoadedChains> unchanged = before.filter(
+                    old -> !filesChanged && chain.equals(old.definitions().get(chain.id())));
+            add(
+                    definedKeys,
+                    unchanged.map(old -> old.definedKeys().get(chain.id())).orElseGet(() -> keyOf(chain)));
+            chain.rotated()
+                    .ifPresent(after -> add(
+                            nextKeys,
+                            unchanged.map(old -> old.nextKeys().get(chain.id())).orElseGet(() -> keyOf(after))));
         }
 
         private void add(Map<String, DefinedKey> byChain, DefinedKey defined) {

@@ -80,7 +80,8 @@ final class ChainUpdates implements AutoCloseable {
 
     private synchronized void check() {
         LoadedChains now = keys.current();
-        Stream<KeyId> defined = Stream.concat(now.definedKeys().values().stream(), now.nextKeys().values().stream()).map(LoadedChains.DefinedKey::id);
+        Stream<KeyId> defined = Stream.concat(now.definedKeys().values().stream(), now.nextKeys().values().stream())
+                .map(LoadedChains.DefinedKey::id);
         if (!now.definedKeys().isEmpty() && !takenOver(defined).equals(now.dialled())) {
             update(false);
         }

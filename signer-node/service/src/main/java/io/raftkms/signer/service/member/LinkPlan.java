@@ -28,7 +28,8 @@ import java.util.stream.Collectors;
  * @param keys public key of each link
  * @param nextKeys by chain id, the key of each pending rotation
  */
-record LinkPlan(List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> keys, Map<String, ConsensusPublicKey> nextKeys) {
+record LinkPlan(
+        List<LinkSettings> settings, Map<LinkId, ConsensusPublicKey> keys, Map<String, ConsensusPublicKey> nextKeys) {
 
     /**
      * @throws KeyFaultException if a connection key cannot be read, or if the consensus key of a validator node is

@@ -19,6 +19,7 @@ import io.raftkms.signer.signing.link.LinkSettings;
 import io.raftkms.signer.signing.threshold.OwnKeys;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 
@@ -178,7 +178,10 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         List<String> all = new ArrayList<>();
         now.file().ring().unopened().forEach(fault -> all.add(ChainLoader.sentence(fault)));
         now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
-        now.nextKeys().forEach((chainId, next) -> next.fault().ifPresent(fault -> all.add("chain " + chainId + ", the key of the pending rotation: " + fault)));
+        now.nextKeys()
+                .forEach((chainId, next) -> next.fault()
+                        .ifPresent(
+                                fault -> all.add("chain " + chainId + ", the key of the pending rotation: " + fault)));
         return all;
     }
 
@@ -195,7 +198,9 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
                     .ifPresent(pushed -> inUse.add(Path.of(pushed.name())));
         };
         now.definedKeys().forEach((id, key) -> add.accept(now.definitions().get(id), key));
-        now.nextKeys().forEach((id, key) -> add.accept(now.definitions().get(id).rotated().orElseThrow(), key));
+        now.nextKeys()
+                .forEach((id, key) ->
+                        add.accept(now.definitions().get(id).rotated().orElseThrow(), key));
         return StrayKeyFile.in(now.configuration(), secrets, shared, inUse);
     }
 

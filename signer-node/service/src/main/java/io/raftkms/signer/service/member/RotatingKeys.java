@@ -1,11 +1,11 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.signer.service.rotation.RotationEntries;
 import io.raftkms.signer.service.rotation.RotationWatch;
 import io.raftkms.signer.signing.leader.LinkKeys;
@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+
 /** The public keys of this member's links and relays: those that may be shown, and the rotations that change them. */
 record RotatingKeys(ShownKeys shown, RotationWatch rotations) implements LinkKeys {
     /** For one call of an RPC node. The validator node waits much less, but a late answer still completes the rotation. */
@@ -29,10 +30,12 @@ record RotatingKeys(ShownKeys shown, RotationWatch rotations) implements LinkKey
                 keys::rotating,
                 chainId -> readers.ownNodeFirst(chainId, RPC_LIMIT),
                 entries,
-                chainId -> cluster.definitions().changeChain(chainId, present -> present.orElseThrow().inEffect(member.ledger())),
+                chainId -> cluster.definitions()
+                        .changeChain(chainId, present -> present.orElseThrow().inEffect(member.ledger())),
                 threads,
                 System::nanoTime);
-        PeriodicCheck.start(cluster.checks(), RotationWatch.CHECK_INTERVAL, "the watch for key rotations", rotations::check);
+        PeriodicCheck.start(
+                cluster.checks(), RotationWatch.CHECK_INTERVAL, "the watch for key rotations", rotations::check);
         return new RotatingKeys(new ShownKeys(member, keys::offer), rotations);
     }
 

@@ -1,14 +1,15 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.signer.service.PeriodicCheck;
 import io.raftkms.signer.service.admin.GuessReturns;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.signer.service.chain.MarkConfirmations;
 import io.raftkms.signer.service.chain.VotingShare;
 import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.rotation.RotationWatch;
 import io.raftkms.signer.signing.leader.ClusterSignatureService;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.leader.DecisionListener;
@@ -21,7 +22,6 @@ import io.raftkms.signer.signing.leader.SigningConditions;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import io.raftkms.signer.service.rotation.RotationWatch;
 
 /**
  * How a request gets its signature, on this member or on the leader.

@@ -1,8 +1,8 @@
 package io.raftkms.signer.service.report;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
-import com.fasterxml.jackson.annotation.JsonInclude;
 
 /**
  * A chain's line in the status. The JSON form is final: fields may be added, but never changed or removed.

@@ -1,7 +1,10 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import java.util.HashMap;
@@ -9,9 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import io.raftkms.consensus.ledger.LedgerState;
-import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.signer.service.StartLine;
 
 /**
  * What a member says about a chain that the cluster defines. The JSON form is final: fields may be added, but never
@@ -55,7 +55,9 @@ public record DefinedChain(
                     DefinedChain chain = chains.get(key.chainId());
                     return chain == null
                             || !key.state().equals(KeyReport.SEALED)
-                            || (!chain.removed() && key.address().equals(chain.address()) && !signing.contains(key.chainId()));
+                            || (!chain.removed()
+                                    && key.address().equals(chain.address())
+                                    && !signing.contains(key.chainId()));
                 })
                 .toList();
     }

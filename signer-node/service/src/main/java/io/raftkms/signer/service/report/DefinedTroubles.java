@@ -16,7 +16,10 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         String member = chain.keys().isEmpty() ? report.self() : report.leader();
         NotReady why = lacking.isEmpty()
                 ? new NotReady(headline, cause, on(member, "take-over"))
-                : new NotReady(headline, cause + "; its key is missing on " + String.join(", ", lacking), missingShares(lacking).orElseGet(this::push));
+                : new NotReady(
+                        headline,
+                        cause + "; its key is missing on " + String.join(", ", lacking),
+                        missingShares(lacking).orElseGet(this::push));
         return ChainTrouble.blocking(ChainState.PREPARED, why);
     }
 
@@ -24,23 +27,25 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
     private Optional<String> missingShares(List<String> lacking) {
         boolean shared = report.answering().stream()
                 .flatMap(member -> member.facts().shares().stream())
-                .anyMatch(share ->
-                        chain.held().stream().anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
+                .anyMatch(share -> chain.held().stream()
+                        .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
         return shared && chain.keys().isEmpty()
-                ? Optional.of("give each of these members its own share; add --from with its Horcrux home, or --key with its"
-                        + " share file, to this command (for a lost share, see raftkms chain push --help): "
-                        + on(lacking.get(0), "add"))
+                ? Optional.of(
+                        "give each of these members its own share; add --from with its Horcrux home, or --key with its"
+                                + " share file, to this command (for a lost share, see raftkms chain push --help): "
+                                + on(lacking.get(0), "add"))
                 : Optional.empty();
     }
 
     /** A member without the next key of a pending rotation will not sign after the switch. */
     Optional<String> lacksNextKey() {
-        List<String> lacking =
-                without(chain.heldNext().stream().filter(own -> own.key().usable()).toList());
+        List<String> lacking = without(
+                chain.heldNext().stream().filter(own -> own.key().usable()).toList());
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("chain " + chain.id() + " rotates to key " + chain.nextKey().get()
+        return Optional.of("chain " + chain.id() + " rotates to key "
+                + chain.nextKey().get()
                 + ", which is missing or unusable on " + String.join(", ", lacking) + "; "
                 + holder(chain.heldNext())
                         .map(name -> "complete the rotation: " + on(name, "rotate"))
@@ -77,7 +82,8 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         // The ledger has switched keys while the rotation was being cancelled.
         Optional<KeyReport> ahead = chain.unsealed().stream()
                 .filter(key -> chain.definition()
-                        .filter(said -> !key.address().equals(said.address()) && !key.address().equals(said.nextAddress()))
+                        .filter(said -> !key.address().equals(said.address())
+                                && !key.address().equals(said.nextAddress()))
                         .isPresent())
                 .findFirst();
         if (ahead.isPresent()) {

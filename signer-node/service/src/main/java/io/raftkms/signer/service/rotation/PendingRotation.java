@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+
 /**
  * Reads from a chain whether one rotation is due. Thread-safe.
  *
@@ -73,13 +74,15 @@ final class PendingRotation {
             obstacle = Optional.empty();
             return due;
         } catch (IOException e) {
-            obstacle = Optional.of("the validator set cannot be read, so the cluster would miss the change: " + e.getMessage());
+            obstacle = Optional.of(
+                    "the validator set cannot be read, so the cluster would miss the change: " + e.getMessage());
             return Optional.empty();
         }
     }
 
     /** The set above the reached height if any node has it in time; the chain may still be deciding that height. */
-    private ValidatorSet newestSet(ChainRpc chain, long reached, Duration patience) throws IOException, InterruptedException {
+    private ValidatorSet newestSet(ChainRpc chain, long reached, Duration patience)
+            throws IOException, InterruptedException {
         long deadline = nanoTime.getAsLong() + patience.toNanos();
         ValidatorSet set = chain.nextValidators(reached);
         while (set.height() == reached) {

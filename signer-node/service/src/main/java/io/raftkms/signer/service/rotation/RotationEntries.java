@@ -6,6 +6,7 @@ import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.signer.service.calls.PeerCalls;
+import io.raftkms.signer.service.calls.PeerCalls.RotateReply;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
-import io.raftkms.signer.service.calls.PeerCalls.RotateReply;
 
 /** Brings a {@link Command.Rotate} from any member with keys into the log. */
 public final class RotationEntries implements PeerService<Command.Rotate, RotateReply> {
@@ -90,7 +90,9 @@ public final class RotationEntries implements PeerService<Command.Rotate, Rotate
         }
         return member.submit(command).thenApply(outcome -> {
             Answer answer = outcome instanceof Submission.Applied applied ? applied.answer() : null;
-            return new RotateReply(answer instanceof Answer.Rotated, answer instanceof Answer.Refused refused ? refused.reason() : null);
+            return new RotateReply(
+                    answer instanceof Answer.Rotated,
+                    answer instanceof Answer.Refused refused ? refused.reason() : null);
         });
     }
 }

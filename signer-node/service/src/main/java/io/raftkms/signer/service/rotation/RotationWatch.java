@@ -28,6 +28,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /**
  * Completes the pending rotations of this member's chains. Thread-safe.
  *
@@ -106,7 +107,8 @@ public final class RotationWatch {
 
     /** See {@link LinkKeys#followRotation}. */
     public CompletableFuture<RotationState> follow(KeyId next) {
-        Optional<Watched> found = find(next.chainId()).filter(one -> one.rotation.next().equals(next));
+        Optional<Watched> found =
+                find(next.chainId()).filter(one -> one.rotation.next().equals(next));
         if (found.map(this::isDone).orElseGet(() -> DefinedChain.isTakenOver(member.ledger(), next))) {
             return CompletableFuture.completedFuture(RotationState.DONE);
         }
@@ -116,23 +118,28 @@ public final class RotationWatch {
         }
         CompletableFuture<Boolean> readInTime = new CompletableFuture<>();
         CompletableFuture<RotationState> state = new CompletableFuture<>();
-        run(one, () -> {
-            Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
-            readInTime.complete(true);
-            state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
-            redefineIfDone(one);
-        }, () -> {
-            one.reads.release();
-            readInTime.complete(true);
-            state.complete(RotationState.NOT_DUE);
-        });
-        return readInTime.completeOnTimeout(false, READ.toNanos(), TimeUnit.NANOSECONDS).thenCompose(inTime -> {
-            if (inTime) {
-                return state;
-            }
-            one.slow = true;
-            return CompletableFuture.completedFuture(RotationState.NOT_DUE);
-        });
+        run(
+                one,
+                () -> {
+                    Optional<Command.Rotate> due = one.rotation.due(reached(one), true);
+                    readInTime.complete(true);
+                    state.complete(due.isPresent() ? rotate(one, due.get()) : RotationState.NOT_DUE);
+                    redefineIfDone(one);
+                },
+                () -> {
+                    one.reads.release();
+                    readInTime.complete(true);
+                    state.complete(RotationState.NOT_DUE);
+                });
+        return readInTime
+                .completeOnTimeout(false, READ.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(inTime -> {
+                    if (inTime) {
+                        return state;
+                    }
+                    one.slow = true;
+                    return CompletableFuture.completedFuture(RotationState.NOT_DUE);
+                });
     }
 
     /** Must be called every {@link #CHECK_INTERVAL}. Does not wait. */
@@ -141,7 +148,9 @@ public final class RotationWatch {
         watched.keySet().retainAll(pending);
         for (String chainId : pending) {
             find(chainId)
-                    .filter(one -> member.leadership().ready() || one.slow || one.rotation.warning().isPresent())
+                    .filter(one -> member.leadership().ready()
+                            || one.slow
+                            || one.rotation.warning().isPresent())
                     .filter(one -> one.checking.compareAndSet(false, true))
                     .ifPresent(one -> run(one, () -> check(one), () -> one.checking.set(false)));
         }
@@ -166,8 +175,12 @@ public final class RotationWatch {
                 .sorted()
                 .flatMap(chainId -> find(chainId).stream())
                 .filter(this::signs)
-                .flatMap(one -> Stream.concat(one.rotation.warning().stream(), Stream.of("chain " + one.rotation.old().chainId()
-                                + ", pending key rotation: RPC is slow, so the validator would miss a few blocks at the change").filter(text -> one.slow))
+                .flatMap(one -> Stream.concat(
+                                one.rotation.warning().stream(),
+                                Stream.of(
+                                                "chain " + one.rotation.old().chainId()
+                                                        + ", pending key rotation: RPC is slow, so the validator would miss a few blocks at the change")
+                                        .filter(text -> one.slow))
                         .limit(1))
                 .toList();
     }
@@ -196,7 +209,8 @@ public final class RotationWatch {
     }
 
     private boolean isDone(Watched one) {
-        return member.ledger().hasRotated(one.rotation.old(), one.rotation.next().publicKey());
+        return member.ledger()
+                .hasRotated(one.rotation.old(), one.rotation.next().publicKey());
     }
 
     private long reached(Watched one) {
@@ -212,8 +226,11 @@ public final class RotationWatch {
         return Optional.ofNullable(rotating.get().get(chainId)).map(chain -> {
             KeyId old = chain.key();
             KeyId next = chain.rotated().orElseThrow().key();
-            return watched.compute(chainId, (id, known) ->
-                    known != null && known.rotation.old().equals(old) && known.rotation.next().equals(next)
+            return watched.compute(
+                    chainId,
+                    (id, known) -> known != null
+                                    && known.rotation.old().equals(old)
+                                    && known.rotation.next().equals(next)
                             ? known
                             : new Watched(new PendingRotation(old, next, () -> readers.apply(id), nanoTime)));
         });
@@ -232,7 +249,10 @@ public final class RotationWatch {
                 } catch (InterruptedException closing) {
                     Thread.currentThread().interrupt();
                 } catch (RuntimeException e) {
-                    LOG.warn("chain {}: a step of the key rotation failed, and will run again: {}", one.rotation.old().chainId(), PlainCause.of(e));
+                    LOG.warn(
+                            "chain {}: a step of the key rotation failed, and will run again: {}",
+                            one.rotation.old().chainId(),
+                            PlainCause.of(e));
                 } finally {
                     always.run();
                 }

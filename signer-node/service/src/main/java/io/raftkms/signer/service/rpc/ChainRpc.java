@@ -145,7 +145,8 @@ public final class ChainRpc {
         return fromAny(node -> {
             ValidatorSet set = node.nextValidators();
             if (set.height() < lowest) {
-                throw new IOException("the node is at height " + set.height() + ", but the validator has reached " + lowest);
+                throw new IOException(
+                        "the node is at height " + set.height() + ", but the validator has reached " + lowest);
             }
             return set;
         });

@@ -109,8 +109,7 @@ public final class NodeRpc {
      * @throws IOException also if the block is of another chain
      */
     public Commit commit(String chainId, long height) throws IOException, InterruptedException {
-        return await(
-                ask(new RpcQuestion(RpcMethod.COMMIT, height, 0), answer -> answer.commit(chainId, height)));
+        return await(ask(new RpcQuestion(RpcMethod.COMMIT, height, 0), answer -> answer.commit(chainId, height)));
     }
 
     /** The validators that could sign this commit. */

@@ -10,7 +10,6 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
-import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.Nothing;
 import io.raftkms.signer.service.calls.PeerCalls;
@@ -27,14 +26,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Builds reports from what this member knows and what the others answer. */
 public final class ClusterView {
@@ -213,7 +210,8 @@ public final class ClusterView {
                 group.commitIndex(),
                 group.appliedIndex(),
                 members,
-                DefinedChain.withoutFormer(LedgerReport.keys(member.ledger()), own.chains().defined()),
+                DefinedChain.withoutFormer(
+                        LedgerReport.keys(member.ledger()), own.chains().defined()),
                 UnusedKey.find(member.ledger(), members),
                 ClusterHealth.of(faults.health().map(why -> why.on(own.configuration()))));
         boolean listens = member.group().listeners().contains(member.self());

@@ -1,20 +1,20 @@
 package io.raftkms.signer.service.admin;
 
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.api.ChainDraft;
-import java.util.Optional;
-import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.raftkms.consensus.ledger.Command;
-import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.signer.service.api.ChainDefinition.NextKey;
+import io.raftkms.signer.service.api.ChainDraft;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** The rows of the table of rotations in {@link ChainChanges}. */

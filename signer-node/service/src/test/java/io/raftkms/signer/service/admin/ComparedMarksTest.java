@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.admin;
 
-import io.raftkms.signer.service.chain.ChainReaders;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -19,6 +18,7 @@ import io.raftkms.signer.service.api.ImportRequest;
 import io.raftkms.signer.service.api.PauseRequest;
 import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
+import io.raftkms.signer.service.chain.ChainReaders;
 import io.raftkms.signer.service.chain.MarkCheck;
 import io.raftkms.signer.service.origin.FirstMarks;
 import io.raftkms.signer.service.rpc.FakeNode;

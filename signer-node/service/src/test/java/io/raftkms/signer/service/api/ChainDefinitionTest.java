@@ -30,10 +30,7 @@ class ChainDefinitionTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            textBlock =
-                    """
+    @CsvSource(delimiter = '|', textBlock = """
                     validators | ["unix:///run/node.sock"]                | a unix socket belongs
                     validators | ["unix://node.sock"]                     | a unix socket belongs
                     rpc        | ["unix:///run/rpc.sock"]                 | an rpc address in the cluster is

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.service.admin.GuessReturnsTest;
@@ -29,7 +30,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import io.raftkms.protocol.ConsensusPublicKey;
 
 /** Pins the bytes and the rights of the calls between members. Members of released versions depend on both. */
 class PeerCallsTest {
@@ -48,7 +48,8 @@ class PeerCallsTest {
 
     private static final Command.Define DEFINE = new Command.Define("chain.c", 0, ByteString.copyFromUtf8("x"));
 
-    private static final Command.Rotate ROTATE = new Command.Rotate(GuessReturnsTest.KEY, ConsensusPublicKey.ofHex("ab".repeat(32)), false);
+    private static final Command.Rotate ROTATE =
+            new Command.Rotate(GuessReturnsTest.KEY, ConsensusPublicKey.ofHex("ab".repeat(32)), false);
 
     private final FakeMember member = new FakeMember();
 

@@ -212,6 +212,7 @@ class KeyReceiverTest {
                 false,
                 false,
                 false,
-                false, null);
+                false,
+                null);
     }
 }

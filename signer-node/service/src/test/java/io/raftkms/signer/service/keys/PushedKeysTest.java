@@ -40,7 +40,11 @@ class PushedKeysTest {
     @Test
     void aShareIsNotReadForAPushEvenIfADefinitionCallsItsKeyWhole() throws Exception {
         store.writer()
-                .store(key.publicKey(), 2, List.of(Shares.split(key.copy(), 2, 3, random).get(0)), false);
+                .store(
+                        key.publicKey(),
+                        2,
+                        List.of(Shares.split(key.copy(), 2, 3, random).get(0)),
+                        false);
 
         assertThat(giftFor(2).secret()).isNull();
         assertThatExceptionOfType(KeyFaultException.class)

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.signing.link.LinkSettings.LinkId;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import io.raftkms.consensus.rule.KnownVersions;
 
 class ShownKeysTest {
     private static final KeyId RIGHT = new KeyId("chain-1", new RecordedKey(1).publicKey());
@@ -95,14 +95,16 @@ class ShownKeysTest {
     void successorIsShownOnlyAfterTheRotationAndOnlyIfTheDefinitionNamesIt() {
         member.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
         enrol(RIGHT);
-        LinkPlan plan = new LinkPlan(List.of(), Map.of(LINK, RIGHT.publicKey()), Map.of(LINK.chainId(), WRONG.publicKey()));
+        LinkPlan plan =
+                new LinkPlan(List.of(), Map.of(LINK, RIGHT.publicKey()), Map.of(LINK.chainId(), WRONG.publicKey()));
         ShownKeys named = new ShownKeys(member, () -> new ShownKeys.Offer(plan, List.of(RIGHT, WRONG)));
         assertThat(named.of(LINK.chainId(), LINK.validator())).contains(RIGHT.publicKey());
 
         member.commit(new Command.Rotate(RIGHT, WRONG.publicKey(), false));
 
         assertThat(named.of(LINK.chainId(), LINK.validator())).contains(WRONG.publicKey());
-        assertThat(keys(RIGHT, RIGHT, WRONG).of(LINK.chainId(), LINK.validator())).contains(RIGHT.publicKey());
+        assertThat(keys(RIGHT, RIGHT, WRONG).of(LINK.chainId(), LINK.validator()))
+                .contains(RIGHT.publicKey());
     }
 
     /** Uses the first key for the link. */

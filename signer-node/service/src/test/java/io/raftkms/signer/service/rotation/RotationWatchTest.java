@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.rotation;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Doubt;
 import io.raftkms.consensus.rule.Enrolment;
@@ -17,7 +20,9 @@ import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.RotationState;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,10 +37,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-import java.net.URI;
-import java.util.ArrayList;
 
 /** A member with a real ledger reads a simulated node, whose validator set changes at block 201. */
 @Timeout(120)
@@ -198,7 +199,8 @@ class RotationWatchTest {
         member.answerStatus(FakeMember.B, AdminJson.bytes(new PeerCalls.RotateReply(true, null)));
         RotationWatch patient = watchWithStoppedClock();
 
-        CompletableFuture<RotationState> state = CompletableFuture.supplyAsync(() -> patient.follow(NEW).join(), threads);
+        CompletableFuture<RotationState> state =
+                CompletableFuture.supplyAsync(() -> patient.follow(NEW).join(), threads);
         await().atMost(Duration.ofMinutes(1)).until(() -> !member.statusCalls.isEmpty());
         assertThat(state).isNotDone();
         member.commit(new Command.Rotate(OLD, NEW.publicKey(), false));

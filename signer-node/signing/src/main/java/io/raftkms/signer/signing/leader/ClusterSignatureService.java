@@ -6,6 +6,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.peer.PeerCallException;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.PhaseTimes;
@@ -28,7 +29,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.raftkms.consensus.rule.KeyId;
 
 /**
  * Gets the signatures for this member's links: from this member if it leads, else from the leader. An ordinary request

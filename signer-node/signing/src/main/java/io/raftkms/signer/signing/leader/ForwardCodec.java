@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.leader;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -20,7 +21,6 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Optional;
-import io.raftkms.consensus.rule.KeyId;
 
 /**
  * The {@code Sign} call between members. A caller is known to be a member, but it may be faulty, so everything is
@@ -101,11 +101,12 @@ public final class ForwardCodec {
 
     public static byte[] encode(RotationState state) {
         return ForwardedReply.newBuilder()
-                .setRotation(switch (state) {
-                    case NOT_DUE -> ForwardedReply.Rotation.ROTATION_NOT_DUE;
-                    case DUE -> ForwardedReply.Rotation.ROTATION_DUE;
-                    case DONE -> ForwardedReply.Rotation.ROTATION_DONE;
-                })
+                .setRotation(
+                        switch (state) {
+                            case NOT_DUE -> ForwardedReply.Rotation.ROTATION_NOT_DUE;
+                            case DUE -> ForwardedReply.Rotation.ROTATION_DUE;
+                            case DONE -> ForwardedReply.Rotation.ROTATION_DONE;
+                        })
                 .build()
                 .toByteArray();
     }

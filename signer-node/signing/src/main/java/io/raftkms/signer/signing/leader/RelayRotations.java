@@ -37,13 +37,18 @@ final class RelayRotations implements LinkKeys {
 
     @Override
     public Optional<ConsensusPublicKey> nextKey(String chainId) {
-        return members.definedKeys(chainId).stream().skip(1).filter(key -> !key.equals(done.get(chainId))).findFirst();
+        return members.definedKeys(chainId).stream()
+                .skip(1)
+                .filter(key -> !key.equals(done.get(chainId)))
+                .findFirst();
     }
 
     @Override
     public CompletableFuture<RotationState> followRotation(KeyId next) {
-        Iterator<RelayTarget> answering =
-                members.inOrder(next).stream().filter(RelayTarget::answers).toList().iterator();
+        Iterator<RelayTarget> answering = members.inOrder(next).stream()
+                .filter(RelayTarget::answers)
+                .toList()
+                .iterator();
         return ask(answering, next, nanoTime.getAsLong() + LIMIT.toNanos()).thenApply(state -> {
             if (state == RotationState.DONE) {
                 done.put(next.chainId(), next.publicKey());

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.leader;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
@@ -25,7 +26,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import io.raftkms.consensus.rule.KeyId;
 
 /**
  * Gets the signatures for a relay's links from the members. It asks one member, usually the leader. If the answer is

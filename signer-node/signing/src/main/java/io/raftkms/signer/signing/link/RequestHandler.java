@@ -23,6 +23,7 @@ import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.privval.UndecodableMessageException;
 import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.signer.signing.SigningPhase;
+import io.raftkms.signer.signing.leader.RotationState;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignatureResult.Refused;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
@@ -40,7 +41,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import io.raftkms.signer.signing.leader.RotationState;
 
 /**
  * Handles the requests of a validator node on one connection: one request, one answer, in turn. A node never sends a
@@ -288,8 +288,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             }
             return;
         }
-        Optional<ConsensusPublicKey> next =
-                request instanceof PrivvalRequest.PubKey ? member.signatures().nextKey(settings.chainId()) : Optional.empty();
+        Optional<ConsensusPublicKey> next = request instanceof PrivvalRequest.PubKey
+                ? member.signatures().nextKey(settings.chainId())
+                : Optional.empty();
         if (next.isPresent()) {
             answerDuringRotation(asked, new KeyId(settings.chainId(), next.get()));
         } else {
@@ -299,16 +300,20 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     /** A node keeps the key that it gets for a whole block, but repeats a request that has no answer. */
     private void answerDuringRotation(Outstanding asked, KeyId next) {
-        member.signatures().followRotation(next).whenComplete((state, failure) -> context.executor().execute(() -> {
-            if (outstanding != asked) {
-                return;
-            }
-            if (state == RotationState.DUE) {
-                reset(CloseReason.SILENCE, ReasonCode.NOT_COMMITTED.because("no leader has confirmed the key rotation"));
-            } else {
-                answerWithKey(asked);
-            }
-        }));
+        member.signatures()
+                .followRotation(next)
+                .whenComplete((state, failure) -> context.executor().execute(() -> {
+                    if (outstanding != asked) {
+                        return;
+                    }
+                    if (state == RotationState.DUE) {
+                        reset(
+                                CloseReason.SILENCE,
+                                ReasonCode.NOT_COMMITTED.because("no leader has confirmed the key rotation"));
+                    } else {
+                        answerWithKey(asked);
+                    }
+                }));
     }
 
     private void answerWithKey(Outstanding asked) {

@@ -98,7 +98,8 @@ public enum ReasonCode {
             "two chains name one port on the relay's host",
             "%s belongs to the node of chain %s",
             s -> "give the node of " + s.chainId() + " another port, in its priv_validator_laddr and in the --relay of"
-                    + " raftkms chain set; or delete the other chain's [[validator]] from the relay.toml of " + s.holder()),
+                    + " raftkms chain set; or delete the other chain's [[validator]] from the relay.toml of "
+                    + s.holder()),
     RELAY_MISCONFIGURED(
             "the relay cannot use a table or an identity key",
             "%s",

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.leader;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.PrivvalRequest;
@@ -16,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
-import io.raftkms.consensus.rule.KeyId;
 
 /**
  * A signature service with one real Ed25519 key, and marks in memory. It gives the answers of a cluster, without a
@@ -30,7 +30,8 @@ public final class InMemorySignatures implements SignatureService {
     private volatile UnaryOperator<CompletableFuture<SignatureResult>> way = UnaryOperator.identity();
     private volatile boolean keyLoaded = true;
     private volatile Optional<ConsensusPublicKey> nextKey = Optional.empty();
-    private volatile CompletableFuture<RotationState> rotation = CompletableFuture.completedFuture(RotationState.NOT_DUE);
+    private volatile CompletableFuture<RotationState> rotation =
+            CompletableFuture.completedFuture(RotationState.NOT_DUE);
     private volatile boolean checking = true;
     private volatile int longestExtension = Integer.MAX_VALUE;
 
@@ -83,7 +84,9 @@ public final class InMemorySignatures implements SignatureService {
 
     @Override
     public Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return rotation.getNow(null) == RotationState.DONE ? nextKey : Optional.of(key).filter(own -> keyLoaded);
+        return rotation.getNow(null) == RotationState.DONE
+                ? nextKey
+                : Optional.of(key).filter(own -> keyLoaded);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.raftkms.signer.signing.leader;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -10,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** A relay changes keys on a member's word, before its regular question tells it of the change. */
 class RelayRotationsTest implements RelayTargets {
@@ -41,7 +42,9 @@ class RelayRotationsTest implements RelayTargets {
         defined = List.of(NEW.publicKey());
         assertThat(keys.publicKey(CHAIN, "node")).contains(NEW.publicKey());
         defined = List.of(OLD);
-        assertThat(keys.publicKey(CHAIN, "node")).as("added again with the old key").contains(OLD);
+        assertThat(keys.publicKey(CHAIN, "node"))
+                .as("added again with the old key")
+                .contains(OLD);
     }
 
     @Test

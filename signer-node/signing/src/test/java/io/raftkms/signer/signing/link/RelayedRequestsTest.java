@@ -1,6 +1,5 @@
 package io.raftkms.signer.signing.link;
 
-import io.raftkms.signer.signing.leader.RotationState;
 import static io.raftkms.signer.signing.leader.Requests.CHAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,6 +13,7 @@ import io.raftkms.signer.signing.leader.ClusterSignatureService.HoldLimits;
 import io.raftkms.signer.signing.leader.ForwardCodec;
 import io.raftkms.signer.signing.leader.LeaderRequest;
 import io.raftkms.signer.signing.leader.Requests;
+import io.raftkms.signer.signing.leader.RotationState;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignatureResult.Refused;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
@@ -110,10 +110,15 @@ class RelayedRequestsTest implements SignatureService, LinkEvents, RelayRights {
     void onlyARelayOfTheChainMayAskWhereItsRotationIs() throws Exception {
         byte[] question = ForwardCodec.encodeRotationQuestion(new KeyId(CHAIN, KEY));
 
-        assertThat(ForwardCodec.decodeRotation(requests.sign(relay("node", CHAIN), question, HoldLimits.HOLD).get()))
+        assertThat(ForwardCodec.decodeRotation(requests.sign(relay("node", CHAIN), question, HoldLimits.HOLD)
+                        .get()))
                 .contains(RotationState.NOT_DUE);
-        assertRefused(requests.sign(relay("node", "other-chain"), question, HoldLimits.HOLD), ReasonCode.RELAY_LACKS_CHAIN.because("node", CHAIN));
-        assertRefused(requests.sign(relay("stolen", CHAIN), question, HoldLimits.HOLD), ReasonCode.RELAY_REVOKED.because("relay stolen is revoked"));
+        assertRefused(
+                requests.sign(relay("node", "other-chain"), question, HoldLimits.HOLD),
+                ReasonCode.RELAY_LACKS_CHAIN.because("node", CHAIN));
+        assertRefused(
+                requests.sign(relay("stolen", CHAIN), question, HoldLimits.HOLD),
+                ReasonCode.RELAY_REVOKED.because("relay stolen is revoked"));
     }
 
     private static void assertRefused(CompletableFuture<byte[]> reply, Reason reason) throws Exception {

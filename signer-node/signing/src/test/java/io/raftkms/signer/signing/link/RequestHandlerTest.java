@@ -1,7 +1,5 @@
 package io.raftkms.signer.signing.link;
 
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.signing.leader.RotationState;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
@@ -11,6 +9,7 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
@@ -20,6 +19,7 @@ import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.leader.InMemorySignatures;
 import io.raftkms.signer.signing.leader.Requests;
+import io.raftkms.signer.signing.leader.RotationState;
 import io.raftkms.signer.signing.leader.SignatureResult;
 import io.raftkms.signer.signing.leader.SignatureResult.Signed;
 import io.raftkms.signer.signing.link.LinkEvents.CloseReason;
@@ -130,7 +130,8 @@ class RequestHandlerTest {
 
     @Test
     void nodeNeverGetsTheOldKeyWhileARotationIsDueButNotCommitted() {
-        signatures.rotate(ConsensusPublicKey.ofHex("22".repeat(32)), CompletableFuture.completedFuture(RotationState.DUE));
+        signatures.rotate(
+                ConsensusPublicKey.ofHex("22".repeat(32)), CompletableFuture.completedFuture(RotationState.DUE));
 
         channel.writeInbound(new PrivvalRequest.PubKey(Requests.CHAIN));
         channel.runPendingTasks();
