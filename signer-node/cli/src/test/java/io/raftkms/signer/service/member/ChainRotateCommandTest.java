@@ -94,7 +94,9 @@ class ChainRotateCommandTest {
         scene.stop(down);
 
         Run incomplete = refused("a", ROTATE + " --backup new.json", "RK-2531", "no answer from " + down);
-        assertThat(incomplete.out() + incomplete.err()).doesNotContain("rotate-cons-pub-key");
+        assertThat(incomplete.out() + incomplete.err())
+                .contains("Do not send the transaction yet")
+                .doesNotContain("rotate-cons-pub-key");
         assertThat(directory.resolve("new.json")).hasBinaryContent(backup);
         assertThat(Files.getPosixFilePermissions(directory.resolve("new.json")))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
