@@ -54,6 +54,7 @@ class OddInputTest {
             "chain push chain-1 -c HOME/raftkms.toml",
             "chain remove chain-1 -c HOME/raftkms.toml",
             "chain rename chain-1 chain-2 -c HOME/raftkms.toml",
+            "chain rotate chain-1 --backup NEW -c HOME/raftkms.toml",
             "chain set chain-1 --max-height 5 -c HOME/raftkms.toml",
             "chain show chain-1 -c HOME/raftkms.toml",
             "chain take-over chain-1 -c HOME/raftkms.toml",
