@@ -72,9 +72,9 @@ import java.util.concurrent.CompletableFuture;
  *     refusal<td>{@code KeyReceiver}
  * <tr><td>{@link #GIVE_KEYS}<td>{@code "give-keys "}<td>{@link GivenKeys}<td>{@link TakenKeys}<td>a voter with keys<td>a
  *     refusal<td>{@code KeyReceiver}
- * <tr><td>{@link #DEFINE}<td>{@code "define "}<td>a log entry<td>{@link DefineReply}<td>a voter with keys<td>a refusal
+ * <tr><td>{@link #DEFINE}<td>{@code "define "}<td>a log entry<td>{@link AppendReply}<td>a voter with keys<td>a refusal
  *     <td>{@code Definitions}
- * <tr><td>{@link #ROTATE}<td>{@code "rotate "}<td>a log entry<td>{@link RotateReply}<td>a voter with keys<td>a refusal
+ * <tr><td>{@link #ROTATE}<td>{@code "rotate "}<td>a log entry<td>{@link AppendReply}<td>a voter with keys<td>a refusal
  *     <td>{@code RotationEntries}
  * <tr><td>{@link #COMMAND}<td>{@code "command "}<td>{@link ForwardedCommand}<td>{@link AdminReply}<td>depends on the
  *     route, and only the leader may be called: {@link AdminRoute}<td>status 0, or a refusal
@@ -159,22 +159,22 @@ public final class PeerCalls {
             new TakenKeys(List.of("it cannot read the request")));
 
     /** Asks the leader to append a definition that the caller has signed. The leader may be a witness. */
-    public static final PeerCall<Command.Define, DefineReply> DEFINE = new PeerCall<>(
+    public static final PeerCall<Command.Define, AppendReply> DEFINE = new PeerCall<>(
             "definition",
             Marker.beforeBody("define "),
             new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Define.class)),
-            json(DefineReply.class),
-            Right.voterWithKeys(caller -> new DefineReply(false, "only a voter with keys can change a definition")),
-            new DefineReply(false, "the leader cannot read the definition"));
+            json(AppendReply.class),
+            Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can change a definition")),
+            new AppendReply(false, "the leader cannot read the definition"));
 
     /** Asks the leader to append a rotation, because the caller has seen that the chain changes keys. */
-    public static final PeerCall<Command.Rotate, RotateReply> ROTATE = new PeerCall<>(
+    public static final PeerCall<Command.Rotate, AppendReply> ROTATE = new PeerCall<>(
             "rotation",
             Marker.beforeBody("rotate "),
             new Codec<>(CommandCodec::encode, entry -> readEntry(entry, Command.Rotate.class)),
-            json(RotateReply.class),
-            Right.voterWithKeys(caller -> new RotateReply(false, "only a voter with keys can rotate a key")),
-            new RotateReply(false, "the leader cannot read the rotation"));
+            json(AppendReply.class),
+            Right.voterWithKeys(caller -> new AppendReply(false, "only a voter with keys can rotate a key")),
+            new AppendReply(false, "the leader cannot read the rotation"));
 
     public static final PeerCall<ForwardedCommand, AdminReply> COMMAND = new PeerCall<>(
             "forwarded command",
@@ -260,16 +260,11 @@ public final class PeerCalls {
     public record TakenKeys(List<String> refusals) {}
 
     /**
-     * @param taken whether the ledger has the definition now; if not, the caller may try again
+     * @param taken whether the ledger has the definition or the rotation now; if not, the caller may try again
      * @param refusal why it never will; null otherwise
      */
-    public record DefineReply(boolean taken, String refusal) {
-        public static final DefineReply NOT_TAKEN = new DefineReply(false, null);
-    }
-
-    /** As {@link DefineReply}, for a rotation. */
-    public record RotateReply(boolean taken, String refusal) {
-        public static final RotateReply NOT_TAKEN = new RotateReply(false, null);
+    public record AppendReply(boolean taken, String refusal) {
+        public static final AppendReply NOT_TAKEN = new AppendReply(false, null);
     }
 
     /**

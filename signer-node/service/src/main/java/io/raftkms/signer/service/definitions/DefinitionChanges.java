@@ -7,7 +7,7 @@ import io.raftkms.consensus.ledger.Definition;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KnownVersions;
-import io.raftkms.signer.service.calls.PeerCalls.DefineReply;
+import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.service.definitions.DefinitionFollower.Problem;
 import io.raftkms.signer.service.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.service.export.StatementSigner;
@@ -133,7 +133,7 @@ final class DefinitionChanges {
 
     /** Returns the changes that have to be tried again. */
     private List<Signed> send(List<Signed> changes) throws InterruptedException {
-        List<DefineReply> replies = writer.send(changes.stream()
+        List<AppendReply> replies = writer.send(changes.stream()
                 .map(one -> one.wanted().replacing(one.replaces()))
                 .toList());
         List<SignedDefinition> taken = new ArrayList<>();

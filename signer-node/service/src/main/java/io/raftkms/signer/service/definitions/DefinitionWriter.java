@@ -2,13 +2,13 @@ package io.raftkms.signer.service.definitions;
 
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.signer.service.calls.LeaderAppend;
 import io.raftkms.signer.service.calls.PeerCalls;
-import io.raftkms.signer.service.calls.PeerCalls.DefineReply;
+import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.service.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.service.export.StatementSigner;
 import java.io.IOException;
@@ -43,17 +43,9 @@ final class DefinitionWriter {
         this.random = random;
     }
 
-    /** The leader's side of {@link PeerCalls#DEFINE}. */
-    static CompletableFuture<DefineReply> append(ClusterMember member, Command.Define command) {
-        if (!member.leadership().ready() || member.ledger().version() < command.firstVersion()) {
-            return CompletableFuture.completedFuture(DefineReply.NOT_TAKEN);
-        }
-        return member.submit(command).thenApply(outcome -> {
-            Answer answer = outcome instanceof Submission.Applied applied ? applied.answer() : null;
-            return new DefineReply(
-                    new Answer.Defined(true).equals(answer),
-                    answer instanceof Answer.Refused refused ? refused.reason() : null);
-        });
+    /** Both sides of {@link PeerCalls#DEFINE}. */
+    static LeaderAppend<Command.Define> appendOn(ClusterMember member) {
+        return new LeaderAppend<>(member, PeerCalls.DEFINE, new Answer.Defined(true)::equals);
     }
 
     /** Reads this member's certificate and key. */
@@ -111,40 +103,32 @@ final class DefinitionWriter {
      *
      * @return the reply to each command. Not taken also means that there is no leader, or that the outcome is unknown
      */
-    List<DefineReply> send(List<Command.Define> commands) throws InterruptedException {
-        List<DefineReply> replies = new ArrayList<>();
+    List<AppendReply> send(List<Command.Define> commands) throws InterruptedException {
+        List<AppendReply> replies = new ArrayList<>();
         boolean progress = true;
         while (progress && replies.size() < commands.size()) {
-            List<DefineReply> group =
+            List<AppendReply> group =
                     sendTogether(commands.subList(replies.size(), Math.min(replies.size() + GROUP, commands.size())));
             replies.addAll(group);
-            progress = group.stream().anyMatch(DefineReply::taken);
+            progress = group.stream().anyMatch(AppendReply::taken);
         }
-        replies.addAll(Collections.nCopies(commands.size() - replies.size(), DefineReply.NOT_TAKEN));
+        replies.addAll(Collections.nCopies(commands.size() - replies.size(), AppendReply.NOT_TAKEN));
         return replies;
     }
 
-    private List<DefineReply> sendTogether(List<Command.Define> commands) throws InterruptedException {
-        List<CompletableFuture<DefineReply>> asked =
-                commands.stream().map(this::ask).toList();
+    private List<AppendReply> sendTogether(List<Command.Define> commands) throws InterruptedException {
+        List<CompletableFuture<AppendReply>> asked = commands.stream()
+                .map(command -> appendOn(member).ask(command, CALL))
+                .toList();
         long deadline = System.nanoTime() + CALL.toNanos();
-        List<DefineReply> replies = new ArrayList<>();
-        for (CompletableFuture<DefineReply> reply : asked) {
+        List<AppendReply> replies = new ArrayList<>();
+        for (CompletableFuture<AppendReply> reply : asked) {
             try {
                 replies.add(reply.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS));
             } catch (ExecutionException | TimeoutException lost) {
-                replies.add(DefineReply.NOT_TAKEN);
+                replies.add(AppendReply.NOT_TAKEN);
             }
         }
         return replies;
-    }
-
-    private CompletableFuture<DefineReply> ask(Command.Define command) {
-        return member.leadership()
-                .leader()
-                .map(leader -> leader.equals(member.self())
-                        ? append(member, command)
-                        : PeerCalls.DEFINE.ask(member, leader, command, CALL))
-                .orElseGet(() -> CompletableFuture.completedFuture(DefineReply.NOT_TAKEN));
     }
 }

@@ -8,7 +8,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.tls.MemberCertificates;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.RelayDefinition;
-import io.raftkms.signer.service.calls.PeerCalls.DefineReply;
+import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.service.definitions.DefinitionChanges.Change;
 import io.raftkms.signer.service.definitions.DefinitionStatement.Content;
 import io.raftkms.signer.signing.peer.PeerService;
@@ -24,7 +24,7 @@ import java.util.function.Function;
  * The definitions of chains and relays on a running member. {@link DefinitionFollower} accepts them from the ledger, and
  * {@link DefinitionChanges} changes them. No signature waits for either. Thread-safe.
  */
-public final class Definitions implements PeerService<Command.Define, DefineReply>, AutoCloseable {
+public final class Definitions implements PeerService<Command.Define, AppendReply>, AutoCloseable {
     private final ClusterMember member;
     private final DefinitionFollower follower;
     private final DefinitionChanges changes;
@@ -102,8 +102,8 @@ public final class Definitions implements PeerService<Command.Define, DefineRepl
     }
 
     @Override
-    public CompletableFuture<DefineReply> answer(MemberId caller, Command.Define command) {
-        return DefinitionWriter.append(member, command);
+    public CompletableFuture<AppendReply> answer(MemberId caller, Command.Define command) {
+        return DefinitionWriter.appendOn(member).answer(caller, command);
     }
 
     @Override

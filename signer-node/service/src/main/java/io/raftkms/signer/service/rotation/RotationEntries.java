@@ -2,14 +2,13 @@ package io.raftkms.signer.service.rotation;
 
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
-import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.signer.service.calls.LeaderAppend;
 import io.raftkms.signer.service.calls.PeerCalls;
-import io.raftkms.signer.service.calls.PeerCalls.RotateReply;
+import io.raftkms.signer.service.calls.PeerCalls.AppendReply;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -17,11 +16,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /** Brings a {@link Command.Rotate} from any member with keys into the log. */
-public final class RotationEntries implements PeerService<Command.Rotate, RotateReply> {
+public final class RotationEntries implements PeerService<Command.Rotate, AppendReply> {
     private static final long CHECK_MILLIS = 5;
     private static final long RETRY_MILLIS = 50;
 
     private final ClusterMember member;
+    private final LeaderAppend<Command.Rotate> append;
     private final LongSupplier nanoTime;
 
     /** The ledger does not allow the rotation. */
@@ -35,6 +35,7 @@ public final class RotationEntries implements PeerService<Command.Rotate, Rotate
 
     public RotationEntries(ClusterMember member, LongSupplier nanoTime) {
         this.member = member;
+        this.append = new LeaderAppend<>(member, PeerCalls.ROTATE, Answer.Rotated.class::isInstance);
         this.nanoTime = nanoTime;
     }
 
@@ -55,7 +56,7 @@ public final class RotationEntries implements PeerService<Command.Rotate, Rotate
                 TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
                 continue;
             }
-            RotateReply reply = send(command, Duration.ofNanos(left));
+            AppendReply reply = send(command, Duration.ofNanos(left));
             if (reply.refusal() != null) {
                 throw new RefusedException(reply.refusal());
             }
@@ -67,32 +68,16 @@ public final class RotationEntries implements PeerService<Command.Rotate, Rotate
         return true;
     }
 
-    private RotateReply send(Command.Rotate command, Duration limit) throws InterruptedException {
-        Optional<MemberId> leader = member.leadership().leader();
-        if (leader.isEmpty()) {
-            return RotateReply.NOT_TAKEN;
-        }
-        CompletableFuture<RotateReply> reply = leader.get().equals(member.self())
-                ? answer(member.self(), command)
-                : PeerCalls.ROTATE.ask(member, leader.get(), command, limit);
+    private AppendReply send(Command.Rotate command, Duration limit) throws InterruptedException {
         try {
-            return reply.get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return append.ask(command, limit).get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException lost) {
-            return RotateReply.NOT_TAKEN;
+            return AppendReply.NOT_TAKEN;
         }
     }
 
     @Override
-    public CompletableFuture<RotateReply> answer(MemberId caller, Command.Rotate command) {
-        // A member of an older release would halt at an entry of a version that it does not know.
-        if (!member.leadership().ready() || member.ledger().version() < command.firstVersion()) {
-            return CompletableFuture.completedFuture(RotateReply.NOT_TAKEN);
-        }
-        return member.submit(command).thenApply(outcome -> {
-            Answer answer = outcome instanceof Submission.Applied applied ? applied.answer() : null;
-            return new RotateReply(
-                    answer instanceof Answer.Rotated,
-                    answer instanceof Answer.Refused refused ? refused.reason() : null);
-        });
+    public CompletableFuture<AppendReply> answer(MemberId caller, Command.Rotate command) {
+        return append.answer(caller, command);
     }
 }

@@ -25,7 +25,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +73,15 @@ public final class RotationWatch {
 
         Watched(PendingRotation rotation) {
             this.rotation = rotation;
+        }
+
+        Optional<String> warning() {
+            return rotation.warning()
+                    .or(() -> slow
+                            ? Optional.of(
+                                    "chain " + rotation.old().chainId()
+                                            + ", pending key rotation: RPC is slow, so the validator would miss a few blocks at the change")
+                            : Optional.empty());
         }
     }
 
@@ -148,9 +156,7 @@ public final class RotationWatch {
         watched.keySet().retainAll(pending);
         for (String chainId : pending) {
             find(chainId)
-                    .filter(one -> member.leadership().ready()
-                            || one.slow
-                            || one.rotation.warning().isPresent())
+                    .filter(one -> member.leadership().ready() || one.warning().isPresent())
                     .filter(one -> one.checking.compareAndSet(false, true))
                     .ifPresent(one -> run(one, () -> check(one), () -> one.checking.set(false)));
         }
@@ -175,13 +181,7 @@ public final class RotationWatch {
                 .sorted()
                 .flatMap(chainId -> find(chainId).stream())
                 .filter(this::signs)
-                .flatMap(one -> Stream.concat(
-                                one.rotation.warning().stream(),
-                                Stream.of(
-                                                "chain " + one.rotation.old().chainId()
-                                                        + ", pending key rotation: RPC is slow, so the validator would miss a few blocks at the change")
-                                        .filter(text -> one.slow))
-                        .limit(1))
+                .flatMap(one -> one.warning().stream())
                 .toList();
     }
 

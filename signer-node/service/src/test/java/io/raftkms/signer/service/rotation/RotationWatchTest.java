@@ -196,7 +196,7 @@ class RotationWatchTest {
     void aFollowerAsksTheLeaderAndAnswersOnlyOnceItHasTheEntry() {
         node.isAt(CHANGE - 1);
         member.follow(FakeMember.B, 2);
-        member.answerStatus(FakeMember.B, AdminJson.bytes(new PeerCalls.RotateReply(true, null)));
+        member.answerStatus(FakeMember.B, AdminJson.bytes(new PeerCalls.AppendReply(true, null)));
         RotationWatch patient = watchWithStoppedClock();
 
         CompletableFuture<RotationState> state =
