@@ -113,8 +113,9 @@ class DefinedChainsTest {
 
         define(definition(key, null, address(second), null));
 
-        assertThat(line(SECOND, ChainState.PREPARED).next())
-                .isEqualTo("raftkms chain take-over second-1 -c " + file("a"));
+        // Each member opens the key in its own time, and until then the advice is to push it.
+        soon().untilAsserted(() -> assertThat(line(SECOND, ChainState.PREPARED).next())
+                .isEqualTo("raftkms chain take-over second-1 -c " + file("a")));
         assertNothingIsRed(1);
         assertThat(links(SECOND)).isZero();
         assertThat(metrics()).contains("chain=\"second-1\",state=\"prepared\"").doesNotContain(address());
@@ -184,9 +185,10 @@ class DefinedChainsTest {
         assertFirstWasNeverDropped();
     }
 
+    /** With several members, leadership would rightly move to the member that opens the enrolled key first. */
     @Test
-    void adviceForMembersWithoutTheKeyLiftsTheFault() throws Exception {
-        start(3, false);
+    void adviceForAKeyThatNobodyHasLiftsTheFault() throws Exception {
+        start(1, false);
         SimulatedValidator second = node(SECOND);
         Path keyFile = directory.resolve("second.key");
         keyFiles.create(keyFile, seed);
@@ -198,10 +200,18 @@ class DefinedChainsTest {
         assertThat(signs(second)).isTrue();
         assertNothingIsRed(2);
         assertFirstWasNeverDropped();
-        // Leadership rightly moves if a follower opens the enrolled key first.
-        if (!holdsFirstNode(members.leader())) {
-            connectFirst();
+    }
+
+    @Test
+    void adviceForAMemberWithoutTheKeyLiftsTheFault() throws Exception {
+        start(3, false);
+        SimulatedValidator second = node(SECOND);
+        for (String name : members.names()) {
+            keyFiles.create(pushedFile(name), seed);
         }
+        define(definition(key, null, address(second), null));
+        awaitDefinitionsApplied();
+        enrol(key);
 
         String follower = members.leader().equals("b") ? "c" : "b";
         members.stop(follower);
@@ -214,6 +224,8 @@ class DefinedChainsTest {
                         Optional::isPresent)
                 .orElseThrow();
         follow(warning);
+        connect(second);
+        assertThat(signs(second)).isTrue();
         assertNothingIsRed(2);
         assertFirstWasNeverDropped();
     }
@@ -393,7 +405,7 @@ class DefinedChainsTest {
             ClusterReport status = status();
             assertThat(status.cause()).isNull();
             assertThat(status.health().healthy()).isTrue();
-            assertThat(status.verdict().signing()).isTrue();
+            assertThat(status.verdict().signing()).as(status.sentence()).isTrue();
             assertThat(status.verdict().warnings()).isEmpty();
             assertThat(status.summary().headline()).startsWith("SIGNING");
             assertThat(status.summary().total()).isEqualTo(signing);
