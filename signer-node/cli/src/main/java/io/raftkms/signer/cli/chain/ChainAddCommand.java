@@ -101,7 +101,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Override
     protected Result run(ChainClient cluster) {
         List<IncomingChain> incoming = incoming();
-        KnownChains known = new KnownChains(cluster);
+        KnownChains known = new KnownChains(cluster, incoming.stream().map(IncomingChain::id).toList());
         List<GivenKey> opened = new ArrayList<>();
         try {
             List<Step> steps = new ArrayList<>();

@@ -85,7 +85,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Override
     protected Result run(ChainClient cluster) {
         Configuration file = cluster.connection().configuration();
-        KnownChains known = new KnownChains(cluster);
+        KnownChains known = new KnownChains(cluster, cluster.connection().status());
         FileChainsReport files = cluster.connection().get(AdminRoute.FILE_CHAINS);
         List<Adopted> adopted = new ArrayList<>();
         List<RefusedChain> refused = new ArrayList<>();

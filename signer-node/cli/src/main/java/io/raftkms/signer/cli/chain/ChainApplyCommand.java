@@ -85,7 +85,7 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
 
     @Override
     protected Result run(ChainClient cluster) {
-        Result plan = plan(new KnownChains(cluster));
+        Result plan = plan(new KnownChains(cluster, List.of()));
         if (plan.changes().isEmpty()) {
             return plan;
         }

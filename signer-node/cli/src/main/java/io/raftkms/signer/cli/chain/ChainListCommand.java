@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -35,7 +36,8 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
 
     @Override
     protected Result ask(MemberConnection connection) {
-        return new Result(ChainView.all(new KnownChains(new ChainClient(connection, true))).stream()
+        ClusterReport status = connection.status();
+        return new Result(ChainView.all(new KnownChains(new ChainClient(connection, true), status), status).stream()
                 .filter(chain -> all || !chain.state().equals(ChainView.REMOVED))
                 .toList());
     }

@@ -130,7 +130,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     protected Result run(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
         connection.awaitLeader();
-        new KnownChains(cluster).requireNotInFiles(id, this::commandLine);
+        new KnownChains(cluster, List.of(id)).requireNotInFiles(id, this::commandLine);
         ChainDefinition chain = cluster.inUse(id);
         if (cancel) {
             return cancel(cluster, chain);

@@ -59,7 +59,7 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
     @Override
     protected Result run(ChainClient cluster) {
         ChainDefinition before = cluster.inUse(id);
-        KnownChains known = new KnownChains(cluster);
+        KnownChains known = new KnownChains(cluster, List.of(id));
         ChainDefinition wanted;
         try {
             wanted = settings.applyTo(before, known.defaultPorts(id));

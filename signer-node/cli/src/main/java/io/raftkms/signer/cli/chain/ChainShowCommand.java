@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberCommand;
@@ -37,8 +38,9 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
 
     @Override
     protected Result ask(MemberConnection connection) {
-        KnownChains known = new KnownChains(new ChainClient(connection, true));
-        List<ChainView> all = ChainView.all(known);
+        ClusterReport status = connection.status();
+        KnownChains known = new KnownChains(new ChainClient(connection, true), status);
+        List<ChainView> all = ChainView.all(known, status);
         ChainView chain = all.stream()
                 .filter(one -> one.chainId().equals(id))
                 .findFirst()

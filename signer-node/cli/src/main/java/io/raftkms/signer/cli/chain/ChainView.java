@@ -37,9 +37,9 @@ public record ChainView(
     static final String REMOVED = "removed";
 
     /** Ordered by id; includes removed chains. */
-    static List<ChainView> all(KnownChains known) {
+    static List<ChainView> all(KnownChains known, ClusterReport status) {
         Map<String, ChainStatus> lines = new HashMap<>();
-        known.status().chains().forEach(line -> lines.put(line.chainId(), line));
+        status.chains().forEach(line -> lines.put(line.chainId(), line));
         Set<String> ids = new TreeSet<>(lines.keySet());
         known.definitions().forEach(chain -> ids.add(chain.id()));
         return ids.stream().map(id -> of(known, id, lines.get(id))).toList();

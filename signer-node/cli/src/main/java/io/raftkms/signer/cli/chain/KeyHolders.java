@@ -32,10 +32,10 @@ final class KeyHolders {
      */
     static void require(MemberConnection connection, KeyId key, int needed, Consumer<String> say) {
         long deadline = System.nanoTime() + PATIENCE.toNanos();
-        List<ClusterReport.Member> members = withKeys(connection);
+        List<ClusterReport.Member> members = withKeys(connection, key);
         while (!lacking(members, key).isEmpty() && System.nanoTime() - deadline < 0) {
             TakeOverProgress.pause();
-            members = withKeys(connection);
+            members = withKeys(connection, key);
         }
         List<String> lacking = lacking(members, key);
         if (!lacking.isEmpty()) {
@@ -95,8 +95,8 @@ final class KeyHolders {
         }
     }
 
-    private static List<ClusterReport.Member> withKeys(MemberConnection connection) {
-        return connection.awaitLeader().members().stream()
+    private static List<ClusterReport.Member> withKeys(MemberConnection connection, KeyId key) {
+        return connection.awaitLeader(key.chainId()).members().stream()
                 .filter(member -> !member.witness() && !"listener".equals(member.role()))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -51,7 +52,7 @@ final class KnownChains {
     private final MemberConnection connection;
     private final Configuration file;
     private final DefinitionsReport definitions;
-    private final ClusterReport status;
+    private final MembersReport status;
     private final Map<String, ChainDefinition> planned = new TreeMap<>();
     /** The chain of each node that a file names, as far as the status and this member's file show them. */
     private final Map<String, String> nodesInFiles = new HashMap<>();
@@ -61,11 +62,21 @@ final class KnownChains {
     /** Read on first use. */
     private LedgerReport ledger;
 
-    KnownChains(ChainClient cluster) {
+    /** Reads the members' keys and links only for these chains, and for the chains that the cluster does not define. */
+    KnownChains(ChainClient cluster, Collection<String> ids) {
+        this(cluster, cluster.definitions(), cluster.connection().members(ids));
+    }
+
+    /** For a command that needs the keys and links of every chain. */
+    KnownChains(ChainClient cluster, ClusterReport status) {
+        this(cluster, cluster.definitions(), MembersReport.of(status));
+    }
+
+    private KnownChains(ChainClient cluster, DefinitionsReport definitions, MembersReport status) {
         this.connection = cluster.connection();
         this.file = cluster.connection().configuration();
-        this.definitions = cluster.definitions();
-        this.status = cluster.connection().status();
+        this.definitions = definitions;
+        this.status = status;
         definitions.chains().forEach(chain -> planned.put(chain.id(), chain));
         file.validators()
                 .forEach(node -> addDirect(node.chainId(), node.address().toString()));
@@ -77,7 +88,7 @@ final class KnownChains {
         }
     }
 
-    ClusterReport status() {
+    MembersReport status() {
         return status;
     }
 

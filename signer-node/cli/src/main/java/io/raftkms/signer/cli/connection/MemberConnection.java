@@ -1,5 +1,10 @@
 package io.raftkms.signer.cli.connection;
 
+import io.raftkms.signer.service.api.ChainSelection;
+import io.raftkms.signer.service.report.MembersReport;
+import java.util.Collection;
+import java.util.Set;
+import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -54,14 +59,23 @@ public final class MemberConnection implements AutoCloseable {
         return get(AdminRoute.STATUS);
     }
 
+    /** What the members say about these chains, and about all chains that the cluster does not define. */
+    public MembersReport members(Collection<String> chains) {
+        return asked(() -> client.call(AdminRoute.MEMBERS, new ChainSelection(Set.copyOf(chains))));
+    }
+
     public LedgerReport ledger() {
         return get(AdminRoute.STATE);
     }
 
     /** Asks for a report that any member can give. */
     public <T> T get(AdminRoute<Void, T> route) {
+        return asked(() -> client.get(route));
+    }
+
+    private <T> T asked(Supplier<T> question) {
         try {
-            return answered(() -> client.get(route));
+            return answered(question);
         } catch (CommandException failed) {
             Failure first = failed.failures().get(0);
             if (first.code() != MessageCode.OUTCOME_UNKNOWN) {
@@ -123,7 +137,7 @@ public final class MemberConnection implements AutoCloseable {
     public <Q, T> T onLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
         long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         while (true) {
-            String leader = awaitLeader().leader();
+            String leader = awaitLeader(this::onlyMembers).leader();
             try {
                 return askLeader(route, request, limit, lineFor);
             } catch (CommandException failed) {
@@ -139,7 +153,7 @@ public final class MemberConnection implements AutoCloseable {
     private boolean metHandover(CommandException failed, String leader) {
         MessageCode code = failed.failures().get(0).code();
         return code == MessageCode.NO_LEADER
-                || (code == MessageCode.NOT_THE_LEADER && !leader.equals(status().leader()));
+                || (code == MessageCode.NOT_THE_LEADER && !leader.equals(onlyMembers().leader()));
     }
 
     private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {
@@ -181,7 +195,7 @@ public final class MemberConnection implements AutoCloseable {
      * @throws CommandException {@code NOT_THE_LEADER} with the command line to run on the leader
      */
     public void requireLeader(UnaryOperator<String> lineFor) {
-        ClusterReport report = awaitLeader();
+        MembersReport report = awaitLeader(this::onlyMembers);
         if (!report.leader().equals(report.self())) {
             throw notTheLeader(report.leader(), lineFor);
         }
@@ -210,12 +224,38 @@ public final class MemberConnection implements AutoCloseable {
      * @throws CommandException {@code NO_LEADER} if there is none by then
      */
     public ClusterReport awaitLeader() {
+        return awaitLeader(this::status, MembersReport::of);
+    }
+
+    /** As {@link #awaitLeader()}, for a command that needs the facts of one chain only. */
+    public MembersReport awaitLeader(String chainId) {
+        return awaitLeader(() -> members(List.of(chainId)));
+    }
+
+    /** A member of an older release has no shorter answer than its status. */
+    private MembersReport onlyMembers() {
+        try {
+            return members(List.of());
+        } catch (CommandException failed) {
+            if (failed.failures().get(0).code() != MessageCode.MEMBER_TOO_OLD) {
+                throw failed;
+            }
+            return MembersReport.of(status());
+        }
+    }
+
+    private MembersReport awaitLeader(Supplier<MembersReport> question) {
+        return awaitLeader(question, Function.identity());
+    }
+
+    private <T> T awaitLeader(Supplier<T> question, Function<T, MembersReport> membersOf) {
         long deadline = System.nanoTime() + LEADER_WAIT.toNanos();
         String said = "";
         while (true) {
-            ClusterReport report = status();
+            T answer = question.get();
+            MembersReport report = membersOf.apply(answer);
             if (report.leader() != null) {
-                return report;
+                return answer;
             }
             String missing = missing(report.members());
             if (!missing.equals(said)) {

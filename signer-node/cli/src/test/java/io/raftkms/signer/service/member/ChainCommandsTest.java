@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.service.report.MemberFacts;
+import java.util.Map;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -77,6 +79,7 @@ class ChainCommandsTest {
                 .findFirst()
                 .orElseThrow());
         assertThat(works("chain show two")).contains("guess_votes = true", "max_height = \"9\"");
+        onlyTheSelectedChainsAreReported();
         assertThat(refused("chain add two --public-key " + KEY_1, 22)).contains("RK-2520", "cannot be changed");
 
         giveBothKeys();
@@ -91,6 +94,17 @@ class ChainCommandsTest {
         assertThat(refused("chain add " + CHAIN + " --key key --relay host --yes", 22))
                 .contains("raftkms chain adopt " + CHAIN);
         assertThat(works(three + " --relay host")).contains("27102");
+    }
+
+    private void onlyTheSelectedChainsAreReported() {
+        try (MemberConnection member = new MemberConnection(scene.configuration("b"), new PrintWriter(System.err))) {
+            Map.of(List.<String>of(), List.of(CHAIN), List.of("two"), List.of(CHAIN, "two"))
+                    .forEach((asked, reported) -> soon().untilAsserted(() -> assertThat(member.members(asked).answering())
+                            .hasSize(3)
+                            .allSatisfy(one -> assertThat(one.facts().keys())
+                                    .extracting(MemberFacts.Key::chainId)
+                                    .containsExactlyInAnyOrderElementsOf(reported))));
+        }
     }
 
     @Test

@@ -97,6 +97,7 @@ public final class AdminRoutes {
         get(router, AdminRoute.STATE, () -> CompletableFuture.completedFuture(view.ledger()));
         get(router, AdminRoute.PHASES, () -> CompletableFuture.completedFuture(metrics.phases()));
         router.post().handler(BodyHandler.create(false).setBodyLimit(MAX_BODY));
+        post(router, AdminRoute.MEMBERS, view::members);
         groups.stream().filter(group -> !group.readOnly()).forEach(group -> group.addTo(router));
         return router;
     }

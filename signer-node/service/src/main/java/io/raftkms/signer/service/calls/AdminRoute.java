@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.signer.service.api.ChainSelection;
+import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AdmitReport;
@@ -88,6 +90,10 @@ public record AdminRoute<Q, R>(
         boolean needsKey) {
     public static final AdminRoute<Void, ClusterReport> STATUS =
             report("/api/status", ClusterReport.class, Served.SOCKET_AND_HTTP);
+
+    /** Changes nothing. The member asks every other member. */
+    public static final AdminRoute<ChainSelection, MembersReport> MEMBERS =
+            command("/v1/members", ChainSelection.class, MembersReport.class, ForwardedBy.NOBODY);
 
     /** For the web UI. */
     public static final AdminRoute<Void, LiveReport> LIVE =
@@ -235,6 +241,7 @@ public record AdminRoute<Q, R>(
 
     public static final List<AdminRoute<?, ?>> ALL = List.of(
             STATUS,
+            MEMBERS,
             LIVE,
             STATE,
             PHASES,

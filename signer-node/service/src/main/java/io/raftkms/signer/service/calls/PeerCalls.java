@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
@@ -52,6 +53,8 @@ import java.util.concurrent.CompletableFuture;
  * <caption>Calls within status</caption>
  * <tr><th>call<th>marker<th>request<th>reply<th>who may call<th>others get<th>answered by
  * <tr><td>{@link #FACTS}<td>none<td>none<td>{@link MemberFacts}<td>any member<td><td>{@code ClusterView}
+ * <tr><td>{@link #SELECTED_FACTS}<td>{@code "facts-of "}<td>{@link ChainSelection}<td>{@link MemberFacts}<td>any member<td>
+ *     <td>{@code ClusterView}
  * <tr><td>{@link #ANSWERS}<td>{@code "answers"}<td>none<td>{@link AnswersReport.Member}<td>any member<td>
  *     <td>{@code AnswersView}
  * <tr><td>{@link #MINUTES}<td>{@code "minutes"}<td>none<td>{@link LiveReport.Member}<td>any member<td>
@@ -94,6 +97,15 @@ public final class PeerCalls {
             new Codec<>(stored -> ascii(stored ? "stored" : ""), bytes -> Arrays.equals(bytes, ascii("stored")));
 
     public static final PeerCall<Nothing, MemberFacts> FACTS = question("facts", "", MemberFacts.class);
+
+    /** An older program answers with all of its facts. */
+    public static final PeerCall<ChainSelection, MemberFacts> SELECTED_FACTS = new PeerCall<>(
+            "facts of some chains",
+            Marker.beforeBody("facts-of "),
+            jsonObject(ChainSelection.class),
+            json(MemberFacts.class),
+            Right.anyMember(),
+            null);
 
     public static final PeerCall<Nothing, AnswersReport.Member> ANSWERS =
             question("answers", "answers", AnswersReport.Member.class);
@@ -187,6 +199,7 @@ public final class PeerCalls {
     /** The calls in the order of the table. */
     public static final List<PeerCall<?, ?>> ALL = List.of(
             FACTS,
+            SELECTED_FACTS,
             ANSWERS,
             MINUTES,
             MEMBERS,

@@ -63,6 +63,9 @@ final class PeerCallHandler implements PeerHandler {
     PeerDispatcher dispatchFor(ClusterMember member) {
         PeerDispatcher calls = new PeerDispatcher(
                 member, PeerCalls.FACTS, whenServed(there -> there.view().facts()));
+        calls.serve(
+                PeerCalls.SELECTED_FACTS,
+                (caller, selection) -> served.thenApply(there -> there.view().facts(selection)));
         calls.serve(PeerCalls.ANSWERS, whenServed(there -> there.answers().ownLatest()));
         calls.serve(PeerCalls.MINUTES, whenServed(there -> there.answers().ownMinutes()));
         dispatcher.complete(calls);

@@ -3,7 +3,6 @@ package io.raftkms.signer.service.report;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.api.KeyReport;
-import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.origin.FirstMarks;
 import java.util.List;
 
@@ -20,9 +19,9 @@ public record UnusedKey(String chainId, String publicKey, String address) {
         if (members.stream().anyMatch(member -> member.facts() == null)) {
             return List.of();
         }
-        return LedgerReport.keys(ledger).stream()
-                .filter(key -> !key.state().equals(KeyReport.SEALED))
-                .filter(key -> !DefinedChain.isIn(ledger, key.chainId()))
+        return ledger.keys().stream()
+                .filter(key -> !key.sealed() && !DefinedChain.isIn(ledger, key.key().chainId()))
+                .map(KeyReport::of)
                 .filter(key -> members.stream().noneMatch(member -> has(member, key) || serves(member, key.chainId())))
                 .map(key -> new UnusedKey(key.chainId(), key.publicKey(), key.address()))
                 .toList();

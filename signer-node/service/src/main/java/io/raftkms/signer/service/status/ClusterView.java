@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.status;
 
+import io.raftkms.signer.service.api.ChainSelection;
+import io.raftkms.signer.service.report.MembersReport;
+import io.raftkms.signer.signing.peer.PeerCall;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -26,7 +29,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -103,6 +105,11 @@ public final class ClusterView {
                 leader().map(MemberId::name).orElse(""));
     }
 
+    /** As {@link #facts()}, without the chains that the caller does not need. */
+    public MemberFacts facts(ChainSelection selection) {
+        return MembersReport.select(facts(), selection, member.ledger());
+    }
+
     public LedgerReport ledger() {
         return LedgerReport.of(member.self().name(), member.status().appliedIndex(), member.ledger());
     }
@@ -145,15 +152,22 @@ public final class ClusterView {
     /** Asks every other member; completes shortly after {@link #PEER_ANSWER} at the latest. */
     public CompletableFuture<ClusterReport> report() {
         GroupStatus group = member.status();
-        TreeMap<MemberId, CompletableFuture<Optional<MemberFacts>>> answers =
-                new TreeMap<>(java.util.Comparator.comparing(MemberId::toString));
-        group.members().forEach(one -> answers.put(one.id(), factsOf(one.id())));
-        return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
-                .thenApply(all -> {
-                    Map<MemberId, Optional<MemberFacts>> facts = new TreeMap<>(answers.comparator());
-                    answers.forEach((id, answer) -> facts.put(id, answer.join()));
-                    known = new PeerFacts(facts, System.nanoTime());
-                    return assemble(group, facts);
+        return askAll(group, this::facts, PeerCalls.FACTS, Nothing.NOTHING).thenApply(facts -> {
+            known = new PeerFacts(facts, System.nanoTime());
+            return assemble(group, facts);
+        });
+    }
+
+    /** Asks every other member about some chains; completes as {@link #report} does. */
+    public CompletableFuture<MembersReport> members(ChainSelection selection) {
+        GroupStatus group = member.status();
+        return askAll(group, () -> facts(selection), PeerCalls.SELECTED_FACTS, selection)
+                .thenApply(facts -> {
+                    Optional<MemberId> leader = leader();
+                    return new MembersReport(
+                            member.self().name(),
+                            leader.map(MemberId::name).orElse(null),
+                            memberReports(group, leader, facts));
                 });
     }
 
@@ -179,14 +193,26 @@ public final class ClusterView {
         }
     }
 
-    private CompletableFuture<Optional<MemberFacts>> factsOf(MemberId id) {
-        if (id.equals(member.self())) {
-            return CompletableFuture.completedFuture(Optional.of(facts()));
+    /** The others are asked first, so that they work while this member gathers its own facts. */
+    private <Q> CompletableFuture<Map<MemberId, Optional<MemberFacts>>> askAll(
+            GroupStatus group, Supplier<MemberFacts> own, PeerCall<Q, MemberFacts> call, Q request) {
+        Map<MemberId, CompletableFuture<Optional<MemberFacts>>> answers = new HashMap<>();
+        for (GroupStatus.Member one : group.members()) {
+            if (!one.id().equals(member.self())) {
+                answers.put(
+                        one.id(),
+                        call.ask(member, one.id(), request, PEER_ANSWER)
+                                .thenApply(Optional::of)
+                                .exceptionally(unreachable -> Optional.empty()));
+            }
         }
-        return PeerCalls.FACTS
-                .ask(member, id, Nothing.NOTHING, PEER_ANSWER)
-                .thenApply(Optional::of)
-                .exceptionally(unreachable -> Optional.empty());
+        answers.put(member.self(), CompletableFuture.completedFuture(Optional.of(own.get())));
+        return CompletableFuture.allOf(answers.values().toArray(new CompletableFuture<?>[0]))
+                .thenApply(all -> {
+                    Map<MemberId, Optional<MemberFacts>> facts = new HashMap<>();
+                    answers.forEach((id, answer) -> facts.put(id, answer.join()));
+                    return facts;
+                });
     }
 
     /** @param facts of the members that answered; a member that is missing here was not asked */
@@ -194,9 +220,7 @@ public final class ClusterView {
         // Read once: a member that becomes leader meanwhile would be shown as ready because it was a follower before.
         Leadership now = member.leadership();
         Optional<MemberId> leader = leader(now);
-        List<ClusterReport.Member> members = group.members().stream()
-                .map(one -> memberReport(group, one, leader, facts.getOrDefault(one.id(), Optional.empty())))
-                .toList();
+        List<ClusterReport.Member> members = memberReports(group, leader, facts);
         MemberFacts own = facts.getOrDefault(member.self(), Optional.empty()).orElseGet(this::facts);
         MemberReadiness.Faults faults = readiness.find(now, leader, own, members, facts.size() > 1);
         ClusterReport report = new ClusterReport(
@@ -221,6 +245,13 @@ public final class ClusterView {
                 .or(() -> listens ? Optional.empty() : SigningVerdict.lost(report))
                 .map(report::notReadyFor)
                 .orElse(report);
+    }
+
+    private List<ClusterReport.Member> memberReports(
+            GroupStatus group, Optional<MemberId> leader, Map<MemberId, Optional<MemberFacts>> facts) {
+        return group.members().stream()
+                .map(one -> memberReport(group, one, leader, facts.getOrDefault(one.id(), Optional.empty())))
+                .toList();
     }
 
     private ClusterReport.Member memberReport(

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.status;
 
+import java.util.stream.Collectors;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -59,18 +60,20 @@ final class ResolvedFailures {
     /** The same links; must be called every few seconds, so that a change in the ledger is noticed in time. */
     List<LinkFacts> withoutResolved(List<LinkFacts> links, LedgerState ledger) {
         long now = nanoTime.getAsLong();
+        Map<String, List<KeyState>> keys =
+                ledger.keys().stream().collect(Collectors.groupingBy(key -> key.key().chainId()));
         return links.stream()
-                .map(link -> hasEnded(link, ledger, now) ? link.withoutFailures() : link)
+                .map(link -> hasEnded(link, keys.getOrDefault(link.chainId(), List.of()), now) ? link.withoutFailures() : link)
                 .toList();
     }
 
-    private boolean hasEnded(LinkFacts link, LedgerState ledger, long now) {
-        long since = termsSince(link.chainId(), ledger, now);
+    private boolean hasEnded(LinkFacts link, List<KeyState> keys, long now) {
+        long since = termsSince(link.chainId(), keys, now);
         if (link.answers() == null || link.answers().failedMs() == null) {
             return false;
         }
         UnsignedRequests last = link.reasons().last();
-        if (last != null && isOver(last.reasonCode(), link.chainId(), ledger)) {
+        if (last != null && isOver(last.reasonCode(), keys.stream())) {
             return true;
         }
         long begun = link.answers().refused() ? since : ledSinceNanos;
@@ -78,9 +81,7 @@ final class ResolvedFailures {
     }
 
     /** For the refusals whose cause the ledger shows. */
-    private static boolean isOver(ReasonCode code, String chain, LedgerState ledger) {
-        Stream<KeyState> keys =
-                ledger.keys().stream().filter(key -> key.key().chainId().equals(chain));
+    private static boolean isOver(ReasonCode code, Stream<KeyState> keys) {
         return switch (code) {
             case GUESSED -> keys.allMatch(key -> key.guesses().isEmpty());
             case PAUSED -> keys.allMatch(key -> key.pause().isEmpty());
@@ -89,9 +90,8 @@ final class ResolvedFailures {
         };
     }
 
-    private long termsSince(String chain, LedgerState ledger, long now) {
-        List<Object> present = ledger.keys().stream()
-                .filter(key -> key.key().chainId().equals(chain))
+    private long termsSince(String chain, List<KeyState> keys, long now) {
+        List<Object> present = keys.stream()
                 .map(ResolvedFailures::terms)
                 .toList();
         return terms.merge(

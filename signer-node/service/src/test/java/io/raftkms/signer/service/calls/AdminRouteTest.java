@@ -12,6 +12,7 @@ class AdminRouteTest {
         assertThat(AdminRoute.ALL.stream().map(AdminRouteTest::row).collect(Collectors.joining()))
                 .isEqualTo("""
                 GET /api/status Void ClusterReport SOCKET_AND_HTTP NOBODY
+                POST /v1/members ChainSelection MembersReport SOCKET NOBODY
                 GET /api/live Void LiveReport SOCKET_AND_HTTP NOBODY
                 GET /v1/state Void LedgerReport SOCKET NOBODY
                 GET /v1/phases Void PhaseTotals SOCKET NOBODY

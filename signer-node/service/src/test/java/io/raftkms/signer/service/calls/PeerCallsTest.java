@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.calls;
 
+import io.raftkms.signer.service.api.ChainSelection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -62,6 +63,8 @@ class PeerCallsTest {
     @Test
     void requestsKeepTheirBytes() {
         assertThat(sent(PeerCalls.FACTS, Nothing.NOTHING)).isEmpty();
+        assertThat(sent(PeerCalls.SELECTED_FACTS, new ChainSelection(Set.of("x"))))
+                .isEqualTo("facts-of {\n  \"chains\" : [ \"x\" ]\n}");
         assertThat(sent(PeerCalls.ANSWERS, Nothing.NOTHING)).isEqualTo("answers");
         assertThat(sent(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo("minutes");
         assertThat(sent(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo("members");
@@ -109,6 +112,7 @@ class PeerCallsTest {
     @Test
     void onlyCallersWithTheRightReachTheService() {
         assertThat(admitted(PeerCalls.ANSWERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
+        assertThat(admitted(PeerCalls.SELECTED_FACTS, new ChainSelection(Set.of()))).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo(EVERYONE);
