@@ -19,7 +19,6 @@ import io.raftkms.signer.cli.Program;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.ChainDefinition;
-import io.raftkms.signer.service.definitions.Definitions;
 import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.report.ChainState;
 import io.raftkms.signer.service.report.ChainStatus;
@@ -113,7 +112,6 @@ class DefinedChainsTest {
 
         define(definition(key, null, address(second), null));
 
-        // Each member opens the key in its own time, and until then the advice is to push it.
         soon().untilAsserted(() -> assertThat(line(SECOND, ChainState.PREPARED).next())
                 .isEqualTo("raftkms chain take-over second-1 -c " + file("a")));
         assertNothingIsRed(1);
@@ -132,7 +130,6 @@ class DefinedChainsTest {
         assertThat(signs(second)).isTrue();
 
         define(definition(key, null, address(second), 3L));
-        awaitDefinitionsApplied();
         connect(second);
         assertThat(signs(second)).as("at max_height").isTrue();
         assertThat(signs(second)).as("above max_height").isFalse();
@@ -210,7 +207,6 @@ class DefinedChainsTest {
             keyFiles.create(pushedFile(name), seed);
         }
         define(definition(key, null, address(second), null));
-        awaitDefinitionsApplied();
         enrol(key);
 
         String follower = members.leader().equals("b") ? "c" : "b";
@@ -292,7 +288,6 @@ class DefinedChainsTest {
         KeyId defined = new KeyId("third-1", offline.publicKey());
         SimulatedValidator third = node(defined.chainId());
         define(definition(defined, 2, address(third), null));
-        awaitDefinitionsApplied();
         List<KeyShare> ofFile = Shares.split(seed.copy(), 2, 3, random);
         List<KeyShare> ofDefined = Shares.split(offline.copy(), 2, 3, random);
 
@@ -431,20 +426,7 @@ class DefinedChainsTest {
 
     private void define(ChainDefinition chain) {
         members.member("a").definitions().changeChain(chain.id(), before -> chain);
-    }
-
-    /** A change that changes nothing returns when the member has applied the newest definitions. */
-    private void awaitDefinitionsApplied() {
-        members.member("a")
-                .definitions()
-                .accepted()
-                .chains()
-                .values()
-                .forEach(chain -> members.names().forEach(name -> {
-                    Definitions own = members.member(name).definitions();
-                    soon().until(() -> own.accepted().chain(chain.id()).equals(Optional.of(chain)));
-                    own.changeChain(chain.id(), Optional::orElseThrow);
-                }));
+        members.settle();
     }
 
     /** Runs the command at the end of a piece of advice, and confirms what it asks. */

@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.consensus.MemberId;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -51,7 +54,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -76,7 +78,7 @@ final class StatusScene implements AutoCloseable {
     private final Path directory;
     private final SecureRandom random = new SecureRandom();
     private final List<String> names;
-    private final Map<String, RunningMember> running = new TreeMap<>();
+    private final Map<String, RunningMember> running = new ConcurrentSkipListMap<>();
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private final List<AutoCloseable> others = new ArrayList<>();
     private final ObservationFile observations;
@@ -162,11 +164,20 @@ final class StatusScene implements AutoCloseable {
             }
         }
         soon().until(() -> names.stream().allMatch(name -> report(name).health().healthy()));
+        TestMembers.settle(running.values());
         return this;
     }
 
+    /** Stops a member. If a majority is left, waits until all of it follows a leader that runs. */
     void stop(String member) {
         running.remove(member).close();
+        if (2 * running.size() > names.size()) {
+            soon().until(() -> {
+                Optional<MemberId> leader = Optional.of(leader().member().self());
+                return running.values().stream()
+                        .allMatch(one -> one.member().leadership().leader().equals(leader));
+            });
+        }
     }
 
     private RunningMember leader() {
@@ -191,11 +202,14 @@ final class StatusScene implements AutoCloseable {
 
     /** For what no command does without a terminal, and what only a crash leaves behind. */
     Answer commit(Command command) throws Exception {
-        return TestMembers.commit(this::leader, command);
+        Answer answer = TestMembers.commit(this::leader, command);
+        TestMembers.settle(running.values());
+        return answer;
     }
 
     void define(ChainDefinition chain) {
         leader().definitions().changeChain(chain.id(), before -> chain);
+        TestMembers.settle(running.values());
     }
 
     /** Starts the relay of {@code cluster init --relay}, or starts it again. */
@@ -367,6 +381,7 @@ final class StatusScene implements AutoCloseable {
         commandLine.setOut(new PrintWriter(out));
         commandLine.setErr(new PrintWriter(err));
         int exitCode = commandLine.execute(arguments);
+        TestMembers.settle(running.values());
         return new Run(exitCode, out.toString(), err.toString());
     }
 

@@ -188,6 +188,7 @@ final class TestMembers implements AutoCloseable {
 
     void commit(Command command) throws Exception {
         commit(() -> member(leader()), command);
+        settle();
     }
 
     /** Submits again if a change of leader has kept the command out of the log. */
@@ -200,6 +201,28 @@ final class TestMembers implements AutoCloseable {
                         one -> !(one instanceof Submission.NoOutcome none && none.neverAppended()));
         assertThat(outcome).isInstanceOf(Submission.Applied.class);
         return ((Submission.Applied) outcome).answer();
+    }
+
+    /**
+     * Waits until the leader and its followers have acted on everything that the leader has applied. A change returns
+     * when one member has it; without this wait, the next step of a test could reach another member before it.
+     */
+    static void settle(Collection<RunningMember> members) {
+        for (RunningMember leader : members) {
+            long applied = leader.member().status().appliedIndex();
+            Optional<MemberId> id = Optional.of(leader.member().self());
+            StatusScene.soon()
+                    .until(() -> !leader.member().leadership().ready()
+                            || members.stream()
+                                    .filter(one -> one.member().leadership().leader().equals(id))
+                                    .allMatch(one -> one.member().status().appliedIndex() >= applied
+                                            && one.definitions().isCurrent()));
+        }
+    }
+
+    /** As {@link #settle(Collection)}, for the members that run. */
+    void settle() {
+        settle(running.values());
     }
 
     /** Waits until all running members have applied the same ledger. */

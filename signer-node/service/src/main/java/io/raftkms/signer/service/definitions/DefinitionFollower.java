@@ -113,6 +113,11 @@ final class DefinitionFollower implements AutoCloseable {
         return judged.containsKey(name) ? judged.get(name).index() : 0;
     }
 
+    /** Whether every definition in the ledger has been judged, and the listeners have been told. */
+    synchronized boolean isCurrent() {
+        return judged.equals(member.ledger().definitions());
+    }
+
     /** Whether these very bytes were the ledger's definition at the last check, and the listeners have been told. */
     synchronized boolean hasJudged(SignedDefinition definition) {
         Definition entry = judged.get(definition.statement().name());

@@ -58,6 +58,11 @@ public final class Definitions implements PeerService<Command.Define, AppendRepl
         follower.onChange(listener);
     }
 
+    /** Whether this member has acted on every definition in its ledger. It does so shortly after the log entry. */
+    public boolean isCurrent() {
+        return follower.isCurrent();
+    }
+
     /** One sentence for each definition in the log that this member has not accepted. */
     public List<String> warnings() {
         return follower.warnings();
