@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.chain;
 
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -76,6 +78,9 @@ import picocli.CommandLine.Parameters;
 final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Result> {
     /** A block explorer can be a few blocks ahead of a node that follows the chain. */
     private static final long AHEAD = 10;
+
+    /** Longer than an election. */
+    private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
     @Parameters(paramLabel = "ID", description = "The chain.")
     private String id;
@@ -267,9 +272,37 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         // The old signer has signed on while the operator answered.
         floor = Math.max(
                 floor, chain.read(rpc -> Optional.of(rpc.current().height())).orElse(floor));
-        return connection
-                .onLeader(AdminRoute.IMPORT, ImportRequest.withoutFile(id, publicKey, floor, false), this::line)
-                .mark();
+        ImportRequest request = ImportRequest.withoutFile(id, publicKey, floor, false);
+        return despiteLostLeader(
+                () -> connection.onLeader(AdminRoute.IMPORT, request, this::line).mark(),
+                () -> KeyHolders.find(connection.ledger().keys(), key)
+                        .filter(one -> !KeyHolders.isSealed(one))
+                        .map(KeyReport::mark),
+                NEXT_LEADER);
+    }
+
+    /**
+     * Repeats an enrolment whose outcome is unknown. The old signer is stopped by now, so the validator would miss blocks
+     * until the operator has started the command again.
+     *
+     * @param enrolled the mark, if an earlier attempt has had its effect
+     * @param limit counts from the first failure
+     */
+    static LedgerReport.Mark despiteLostLeader(
+            Supplier<LedgerReport.Mark> enrol, Supplier<Optional<LedgerReport.Mark>> enrolled, Duration limit) {
+        OptionalLong firstFailure = OptionalLong.empty();
+        while (true) {
+            try {
+                return firstFailure.isEmpty() ? enrol.get() : enrolled.get().orElseGet(enrol);
+            } catch (CommandException failed) {
+                firstFailure = OptionalLong.of(firstFailure.orElseGet(System::nanoTime));
+                if (failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN
+                        || System.nanoTime() - firstFailure.getAsLong() >= limit.toNanos()) {
+                    throw failed;
+                }
+            }
+            TakeOverProgress.pause();
+        }
     }
 
     /** The leader reads a chain's own sources at once, so a relay could confirm the mark before the given node is asked. */
@@ -317,7 +350,10 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         try {
             Optional<String> needed = chain.require(rpc -> OtherValidators.whyNotEnough(rpc, address(key)));
             if (needed.isEmpty()) {
-                needed = chain.require(rpc -> HaltedChain.find(rpc, environment.clock()))
+                // Once the old signer is stopped, a block that this command waits for is a missed one.
+                needed = chain.require(rpc -> oldSignerStopped && HaltedChain.isOnTime(rpc, environment.clock())
+                                ? Optional.<HaltedChain>empty()
+                                : HaltedChain.find(rpc, environment.clock()))
                         .map(halted -> "it is halted at height " + halted.waitsAt());
             }
             if (needed.isPresent()) {

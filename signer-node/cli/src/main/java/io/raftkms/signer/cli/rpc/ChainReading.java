@@ -193,9 +193,9 @@ public final class ChainReading {
                     if (rpc.current().height() + 1 >= mark.nextHeight()) {
                         return Optional.<String>empty();
                     }
-                    Optional<HaltedChain> halted = HaltedChain.find(rpc, clock);
+                    Optional<String> halted = haltWarning(rpc, address);
                     return halted.isPresent()
-                            ? Optional.of(halted.get().warning(address) + ". " + instead)
+                            ? Optional.of(halted.get() + ". " + instead)
                             : wouldHalt(rpc, mark, address);
                 })
                 .ifPresent(warning -> {
@@ -205,6 +205,17 @@ public final class ChainReading {
                                 .require("continue", "Type \"continue\" to set this mark anyway: ", "\"continue\"");
                     }
                 });
+    }
+
+    /** Some networks' nodes never show their votes, so a chain without new blocks is warned of without them too. */
+    private Optional<String> haltWarning(ChainRpc rpc, Optional<String> address)
+            throws IOException, InterruptedException {
+        try {
+            return HaltedChain.find(rpc, clock).map(halted -> halted.warning(address));
+        } catch (HaltedChain.QuietException e) {
+            return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage()
+                    + ". With this mark the key never votes at the next height");
+        }
     }
 
     private static Optional<String> wouldHalt(ChainRpc rpc, HeightRoundStep mark, Optional<String> address)

@@ -25,12 +25,34 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     private static final Duration BETWEEN_READS = Duration.ofMillis(250);
     private static final Duration SHORTEST_WATCH = Duration.ofSeconds(2);
     private static final Duration LONGEST_WATCH = Duration.ofSeconds(30);
+    /** A header is one block older than its block, so on a running chain the newest one is one or two intervals old. */
+    private static final int INTERVALS_ON_TIME = 3;
+
+    /** No block has come, and no node shows the votes that would tell a halt from a wait for a transaction. */
+    static final class QuietException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        QuietException(long newest, IOException cause) {
+            super("no block has come after " + newest + ", and " + cause.getMessage(), cause);
+        }
+    }
+
+    /**
+     * Whether the newest block is as recent as on a running chain. Unlike {@link #find}, this waits for no block, but it
+     * trusts this host's clock and overlooks a halt that has only just begun.
+     */
+    public static boolean isOnTime(ChainRpc chain, Clock clock) throws IOException, InterruptedException {
+        NodeStatus newest = chain.current();
+        Duration age = Duration.between(newest.time(), clock.instant());
+        return !age.isNegative() && age.compareTo(interval(chain, newest).multipliedBy(INTERVALS_ON_TIME)) < 0;
+    }
 
     /**
      * Waits for the next block, and applies the {@link HaltRule}. The chain is halted if the newest block is much older than usual, and none comes while this
      * call watches: the age alone would depend on this host's clock.
      *
      * @return empty if a block came, if the chain has no block yet, or if it only waits for a transaction
+     * @throws IOException also if no block came and no node shows its votes
      */
     public static Optional<HaltedChain> find(ChainRpc chain, Clock clock) throws IOException, InterruptedException {
         NodeStatus newest = chain.current();
@@ -48,23 +70,36 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
             TimeUnit.MILLISECONDS.sleep(BETWEEN_READS.toMillis());
         }
         ValidatorSet validators = chain.validators();
-        ConsensusState votes = votesAbove(chain, validators, newest.height());
-        return HaltRule.explainsQuiet(votes, newest.height())
-                ? Optional.empty()
-                : Optional.of(new HaltedChain(chain.chainId(), newest.height() + 1, validators, votes));
+        try {
+            ConsensusState state = stateAbove(chain, validators, newest.height());
+            return HaltRule.explainsQuiet(state, newest.height())
+                    ? Optional.empty()
+                    : Optional.of(new HaltedChain(
+                            chain.chainId(), newest.height() + 1, validators, withVotes(chain, state)));
+        } catch (IOException e) {
+            throw new QuietException(newest.height(), e);
+        }
     }
 
     /**
      * The votes for the height that the chain is deciding.
      *
      * @param newest a block that the chain has
-     * @throws IOException also if the answer is from a node that does not have that block
+     * @throws IOException also if the answer is from a node that does not have that block, or that shows no votes
      */
     public static ConsensusState votesAbove(ChainRpc chain, long newest) throws IOException, InterruptedException {
-        return votesAbove(chain, chain.validators(), newest);
+        return withVotes(chain, stateAbove(chain, chain.validators(), newest));
     }
 
-    private static ConsensusState votesAbove(ChainRpc chain, ValidatorSet validators, long newest)
+    /** A node that shows no votes must never pass for one that has none. */
+    private static ConsensusState withVotes(ChainRpc chain, ConsensusState state) throws IOException {
+        if (!state.showsVotes()) {
+            throw new IOException("node " + chain + ": the nodes of this chain do not show their votes");
+        }
+        return state;
+    }
+
+    private static ConsensusState stateAbove(ChainRpc chain, ValidatorSet validators, long newest)
             throws IOException, InterruptedException {
         ConsensusState votes = chain.consensusState(validators);
         if (votes.height() <= newest) {

@@ -35,8 +35,7 @@ public final class OtherValidators {
             List<String> others = commit.signers().stream()
                     .filter(signer -> !signer.equals(address))
                     .toList();
-            // CometBFT limits the total power to an eighth of the range, so neither product overflows.
-            if (3 * validators.power(others) <= 2 * validators.totalPower()) {
+            if (!validators.decides(others)) {
                 return Optional.of("without this key, the commit of block " + height + " has only "
                         + (int) (validators.share(others) * 100) + " % of the voting power");
             }

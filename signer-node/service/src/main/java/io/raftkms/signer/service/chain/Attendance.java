@@ -114,7 +114,7 @@ final class Attendance {
     }
 
     /** @param set the present validators, if they are known */
-    KeyObservation observation(Optional<ValidatorSet> set) {
+    KeyObservation observation(Optional<ValidatorSet> set, boolean votesNotCounted, long proposalsLostInARow) {
         return new KeyObservation(
                 address,
                 set.map(known -> known.contains(address)).orElse(null),
@@ -123,6 +123,8 @@ final class Attendance {
                 window.size() - Collections.frequency(window, Vote.PRESENT),
                 Collections.frequency(window, Vote.SIGNED_BUT_MISSING),
                 late + missing,
-                lateInARow);
+                lateInARow,
+                votesNotCounted,
+                proposalsLostInARow);
     }
 }

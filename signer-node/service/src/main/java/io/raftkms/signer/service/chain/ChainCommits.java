@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -96,7 +97,12 @@ final class ChainCommits {
     }
 
     /** The result of the last check, from which any thread can make an observation. */
-    private record Seen(Optional<Tip> tip, Progress progress, Optional<String> trouble, List<KeyObservation> keys) {}
+    private record Seen(
+            Optional<Tip> tip,
+            Progress progress,
+            Optional<Long> haltedAt,
+            Optional<String> trouble,
+            List<KeyObservation> keys) {}
 
     ChainCommits(
             RpcSources settings,
@@ -140,10 +146,7 @@ final class ChainCommits {
                             .map(tip -> TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - tip.appearedNanos()))
                             .orElse(null),
                     known ? halted : null,
-                    last.tip()
-                            .filter(tip -> halted)
-                            .map(tip -> tip.height() + 1)
-                            .orElse(null),
+                    last.haltedAt().orElse(null),
                     last.trouble().orElse(null),
                     last.keys());
         });
@@ -218,16 +221,15 @@ final class ChainCommits {
         }
         compareUpTo(newest);
 
-        boolean quiet = halt.isDue();
-        if (newest > 0 && next >= newest && (quiet || validators.set().isEmpty())) {
+        long signed =
+                keys.values().stream().mapToLong(WatchedKey::signedHeight).max().orElse(0);
+        boolean quiet = halt.isDue(signed);
+        if (next >= newest && (quiet || (newest > 0 && validators.set().isEmpty()))) {
             validators.followNewest(newest, addresses());
         }
         if (quiet) {
-            long signed = keys.values().stream()
-                    .mapToLong(WatchedKey::signedHeight)
-                    .max()
-                    .orElse(0);
-            halt.judge(validators.set(), signed);
+            Optional<ConsensusState> votes = halt.judge(validators.set(), signed);
+            keys.values().forEach(key -> key.lookAtOpenHeight(halt.waitsAt(), validators.set(), votes));
         }
     }
 
@@ -312,7 +314,7 @@ final class ChainCommits {
         }
         validators.follow(commit, addresses());
         results.forEach((key, result) -> {
-            if (key.attendance().add(commit, result, validators.set())) {
+            if (key.count(commit, result, validators.set())) {
                 counts.add(chainId, result);
             }
         });
@@ -379,20 +381,21 @@ final class ChainCommits {
     private Seen see() {
         Optional<String> trouble = trouble(halt.tip().isEmpty() ? 1 : BLIND_FAILURES);
         Optional<ValidatorSet> set = validators.set().filter(known -> trouble.isEmpty());
+        Progress progress = trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN;
+        Optional<Long> haltedAt = progress == Progress.HALTED ? Optional.of(halt.waitsAt()) : Optional.empty();
         return new Seen(
                 halt.tip(),
-                trouble.isEmpty() ? halt.progress() : Progress.UNKNOWN,
+                progress,
+                haltedAt,
                 trouble,
-                keys.values().stream()
-                        .map(key -> key.attendance().observation(set))
-                        .toList());
+                keys.values().stream().map(key -> key.observation(set, haltedAt)).toList());
     }
 
     private List<String> describe() {
         List<String> lines = new ArrayList<>();
         alarms.values()
                 .forEach(alarm -> lines.add("ALARM: " + alarm.sentence() + ". " + MessageCode.COPIED_KEY.toDo()));
-        keys.values().forEach(key -> key.attendance().warning().ifPresent(text -> lines.add("WARNING: " + text)));
+        keys.values().forEach(key -> key.warnings().forEach(text -> lines.add("WARNING: " + text)));
         if (settings.isOptional()) {
             // The observation still says why nothing is read.
             return List.copyOf(lines);

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param halted true if the chain tries to decide a height and makes no block for much longer than usual; false if it
  *     makes blocks, or waits for a transaction; null if RPC fails, shows only nodes that are behind, or was not watched
  *     long enough
- * @param waitsAt the height that the chain cannot decide, {@code height + 1}; null unless {@code halted} is true
+ * @param waitsAt the height that the chain cannot decide, {@code height + 1} or its first one; null unless {@code halted} is true
  * @param trouble why RPC cannot be read, as {@code node HOST:PORT: reason}; null while one address works
  * @param keys the enrolled keys that are not sealed
  */
@@ -45,6 +45,10 @@ public record ChainObservation(
      * @param signedButMissing how many of the missed votes this cluster did sign
      * @param missedInARow how many of the newest commits in a row lack the key's vote; can exceed {@code blocksSeen}
      * @param signedButMissingInARow how many of the newest commits in a row lack a vote that this cluster did sign
+     * @param votesNotCounted whether the chain is halted at a height at which this cluster has signed a vote that the chain
+     *     does not count, as {@link UncountedVotes} decides
+     * @param proposalsLostInARow at how many of the newest heights with a proposal of this cluster another block was
+     *     committed; 0 if the last such height is more than 100 blocks ago
      */
     public record KeyObservation(
             String address,
@@ -54,5 +58,7 @@ public record ChainObservation(
             int missed,
             int signedButMissing,
             @JsonProperty("missed_in_a_row") long missedInARow,
-            @JsonProperty("signed_but_missing_in_a_row") long signedButMissingInARow) {}
+            @JsonProperty("signed_but_missing_in_a_row") long signedButMissingInARow,
+            boolean votesNotCounted,
+            @JsonProperty("proposals_lost_in_a_row") long proposalsLostInARow) {}
 }

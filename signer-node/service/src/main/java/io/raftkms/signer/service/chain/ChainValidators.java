@@ -50,11 +50,21 @@ final class ChainValidators {
         }
     }
 
-    /** Follows the newest block, whose commit is not compared until there is another block. */
+    /**
+     * Follows the newest block, whose commit is not compared until there is another block.
+     *
+     * @param height 0 for the validators that are to make the chain's first block
+     */
     void followNewest(long height, Collection<String> own) throws InterruptedException {
         if (retry.isOver() && set.filter(known -> known.height() == height).isEmpty()) {
             try {
-                follow(rpc.commit(height), own);
+                if (height == 0) {
+                    set = Optional.of(rpc.nextValidators(0));
+                    hash = "";
+                    readNanos = nanoTime.getAsLong();
+                } else {
+                    follow(rpc.commit(height), own);
+                }
             } catch (IOException unknown) {
                 retry.failed();
             }

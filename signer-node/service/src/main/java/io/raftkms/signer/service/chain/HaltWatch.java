@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
 /**
  * Applies the {@link HaltRule} for the status. The chain is <i>quiet</i> while no node shows a new block. The <i>patience</i> is five
  * of the chain's usual block intervals, but between 10 seconds and 2 minutes. Only time that this member has watched
- * counts, so a wrong clock cannot show a halt.
+ * counts, so a wrong clock cannot show a halt. A chain without any block is judged once the cluster has signed on it.
  *
  * <table>
  * <caption>The first row that applies decides</caption>
@@ -27,7 +27,7 @@ import java.util.function.LongSupplier;
  * <tr><td>a node has shown a higher block, or the cluster has signed above the next height<td>the node is behind
  * <tr><td>the node has not begun the next height, as on a chain without empty blocks<td>running
  * <tr><td>the node has been deciding the next height for half of the patience<td>halted
- * <tr><td>{@code /consensus_state} cannot be read, and the blocks used to come regularly<td>halted
+ * <tr><td>{@code /consensus_state} cannot be read, and the blocks used to come regularly or the first one is missing<td>halted
  * <tr><td>anything else<td>unknown
  * </table>
  */
@@ -70,6 +70,7 @@ final class HaltWatch {
     private Optional<Long> lower = Optional.empty();
 
     private boolean interrupted;
+    private long waitsAt;
 
     HaltWatch(ChainRpc rpc, LongSupplier nanoTime, Clock clock) {
         this.rpc = rpc;
@@ -83,6 +84,11 @@ final class HaltWatch {
 
     Progress progress() {
         return progress;
+    }
+
+    /** The height that the chain was deciding at the last {@link #judge}. */
+    long waitsAt() {
+        return waitsAt;
     }
 
     /** No node could be read for a while, so the next block that is shown may be old. */
@@ -129,9 +135,13 @@ final class HaltWatch {
         decidingSince = Optional.empty();
     }
 
-    /** Whether the chain has been quiet for so long that {@link #judge} has something to do. */
-    boolean isDue() {
-        return tip.filter(newest -> newest.height() > 0).isPresent()
+    /**
+     * Whether the chain has been quiet for so long that {@link #judge} has something to do.
+     *
+     * @param signedHeight as for {@link #judge}
+     */
+    boolean isDue(long signedHeight) {
+        return tip.filter(newest -> newest.height() > 0 || signedHeight > 0).isPresent()
                 && hasPassed(quietSince, patience().dividedBy(2))
                 && hasPassed(askedAt, ASKS_EVERY);
     }
@@ -139,30 +149,35 @@ final class HaltWatch {
     /**
      * Finds out why the chain is quiet.
      *
-     * @param validators of the newest block, if they could be read
+     * @param validators of the newest block or, without any, of the first one, if they could be read
      * @param signedHeight the highest height at which this cluster has signed on the chain
+     * @return the consensus state, if it was read
      */
-    void judge(Optional<ValidatorSet> validators, long signedHeight) throws InterruptedException {
-        long height = tip.orElseThrow().height();
+    Optional<ConsensusState> judge(Optional<ValidatorSet> validators, long signedHeight) throws InterruptedException {
+        long newest = tip.orElseThrow().height();
+        // A chain's first height need not be 1.
+        long height = newest > 0 ? newest : validators.map(first -> first.height() - 1).orElse(0L);
+        waitsAt = height + 1;
         askedAt = nanoTime.getAsLong();
         if (lower.isPresent() || signedHeight - 1 > height) {
             conclude(Progress.NODE_BEHIND);
-            return;
+            return Optional.empty();
         }
-        readHeadersBelow(height);
+        readHeadersBelow(newest);
         Optional<ConsensusState> state = validators.isPresent() ? consensusState(validators.get()) : Optional.empty();
         if (state.filter(now -> HaltRule.explainsQuiet(now, height)).isPresent()) {
             beginQuiet(Progress.RUNNING);
-            return;
+            return state;
         }
         if (state.isPresent() && decidingSince.isEmpty()) {
             decidingSince = Optional.of(askedAt);
         }
         if (decidingSince.isEmpty()) {
-            conclude(isOverdue() ? Progress.HALTED : Progress.UNKNOWN);
+            conclude(newest == 0 || isOverdue() ? Progress.HALTED : Progress.UNKNOWN);
         } else if (hasPassed(decidingSince.get(), patience().dividedBy(2))) {
             conclude(Progress.HALTED);
         }
+        return state;
     }
 
     private void conclude(Progress found) {

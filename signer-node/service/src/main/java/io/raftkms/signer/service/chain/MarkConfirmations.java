@@ -33,6 +33,12 @@ import org.slf4j.LoggerFactory;
  * node's own requests may confirm a mark instead. No request ever waits for a read of the chain.
  */
 public final class MarkConfirmations {
+    /**
+     * For {@link #check}. The evidence begins with the first read after an enrolment or an election, so a block that comes
+     * before that read is one more missed block.
+     */
+    public static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
     /** Short beside the block time of most chains, because each block without a confirmation is a missed one. */
     private static final Duration BETWEEN_READS = Duration.ofMillis(200);
     /** A chain may be halted for days. */
@@ -80,7 +86,7 @@ public final class MarkConfirmations {
         this.ledger = new LedgerCalls(member);
     }
 
-    /** Begins to read the chains of the keys that await a confirmation; returns at once. */
+    /** Begins to read the chains of the keys that await a confirmation. Called every {@link #CHECK_INTERVAL}; returns at once. */
     public void check() {
         for (KeyState state : member.ledger().keys()) {
             if (state.pause().isEmpty()) {

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.service.rpc.ConsensusState;
+import io.raftkms.signer.service.rpc.ValidatorSet;
+import java.util.Comparator;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -52,6 +56,8 @@ final class WatchedKey {
     private final ChainSignatures signatures;
     private final SignedPrecommits signed = new SignedPrecommits();
     private final Attendance attendance;
+    private final OwnProposals proposals;
+    private final UncountedVotes uncounted;
     private final Clock clock;
     private Instant movedIn;
     private long firstSignedHeight = Long.MAX_VALUE;
@@ -62,6 +68,8 @@ final class WatchedKey {
         this.key = key;
         this.signatures = new ChainSignatures(key);
         this.attendance = new Attendance(key.chainId(), address());
+        this.proposals = new OwnProposals(key.chainId(), address());
+        this.uncounted = new UncountedVotes(address());
         this.clock = clock;
         this.movedIn = clock.instant();
     }
@@ -79,12 +87,46 @@ final class WatchedKey {
         return signatures;
     }
 
-    Attendance attendance() {
-        return attendance;
+    /**
+     * Counts a commit that was compared.
+     *
+     * @param set the validators at the commit's height, if they could be read
+     * @return false if the validator was outside the set, so that nothing was counted
+     */
+    boolean count(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
+        proposals.add(commit);
+        boolean inside = attendance.add(commit, result, set);
+        if (!inside) {
+            proposals.forget();
+        }
+        return inside;
+    }
+
+    /** Looks for the key's votes at a height that the chain has been deciding for a while. */
+    void lookAtOpenHeight(long open, Optional<ValidatorSet> set, Optional<ConsensusState> votes) {
+        Optional<HeightRoundStep> lastVote = state.stream()
+                .flatMap(WatchedKey::signedHere)
+                .filter(at -> at.step() != Step.PROPOSAL)
+                .max(Comparator.naturalOrder());
+        uncounted.look(open, lastVote, set, votes);
+    }
+
+    /**
+     * @param set the present validators, if they are known
+     * @param haltedAt the height at which the chain is halted, if it is
+     */
+    KeyObservation observation(Optional<ValidatorSet> set, Optional<Long> haltedAt) {
+        return attendance.observation(set, haltedAt.filter(uncounted::isAt).isPresent(), proposals.recentlyLostInARow());
+    }
+
+    /** A sentence for each thing that is wrong. */
+    Stream<String> warnings() {
+        return Stream.of(attendance.warning(), proposals.warning()).flatMap(Optional::stream);
     }
 
     void remember(KeyState now) {
         signed.remember(now);
+        proposals.remember(now);
         state = Optional.of(now);
         signedHere(now).findFirst().ifPresent(at -> firstSignedHeight = Math.min(firstSignedHeight, at.height()));
         // An imported state brings at most one reservation. Until such a key is resumed, the old signer may run.
@@ -137,6 +179,7 @@ final class WatchedKey {
     void startRow() {
         certainFrom = NOT_BEGUN;
         attendance.forget();
+        proposals.forget();
     }
 
     CommitResult compare(long height, Commit commit) {

@@ -29,6 +29,7 @@ record ChainParts(
             commits.check();
         });
         PeriodicCheck.start(cluster.checks(), pause, "the watch for proposals", proposals::check);
-        PeriodicCheck.start(cluster.checks(), pause, "the confirmation of marks", confirmations::check);
+        PeriodicCheck.start(
+                cluster.checks(), MarkConfirmations.CHECK_INTERVAL, "the confirmation of marks", confirmations::check);
     }
 }

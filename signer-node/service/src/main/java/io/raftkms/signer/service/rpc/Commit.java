@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.protocol.signbytes.BlockId;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -8,6 +9,8 @@ import java.util.Set;
 /**
  * The precommits for a block.
  *
+ * @param round in which the block was decided
+ * @param block {@link BlockId#NIL} if the answer has no readable id
  * @param time in the block's header
  * @param precommits by address, upper-case hex, of the validators that have precommitted the block or nil; empty if the
  *     answer lacks a part of what was signed
@@ -18,6 +21,8 @@ import java.util.Set;
  */
 public record Commit(
         long height,
+        int round,
+        BlockId block,
         Instant time,
         Map<String, Optional<Precommit>> precommits,
         boolean isFinal,

@@ -9,10 +9,11 @@ import java.util.List;
  * height. The answer abbreviates signatures, so nothing in it can be verified.
  *
  * @param step CometBFT's {@code RoundStepType}, from 1 (new height) to 8 (commit)
- * @param proposer address of the round's proposer, upper-case hex
+ * @param proposer address of the round's proposer, upper-case hex; empty if the node does not show it
  * @param votes for a block or for nil, in all rounds
+ * @param showsVotes false if this kind of node never shows its votes, so that the empty list says nothing
  */
-public record ConsensusState(long height, int round, int step, String proposer, List<Vote> votes) {
+public record ConsensusState(long height, int round, int step, String proposer, List<Vote> votes, boolean showsVotes) {
     /** {@code RoundStepNewRound}, in which a node of a chain without empty blocks waits for a transaction. */
     private static final int NEW_ROUND = 2;
 

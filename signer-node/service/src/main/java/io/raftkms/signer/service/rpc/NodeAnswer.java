@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.protocol.signbytes.BlockId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.protocol.signbytes.GoTime;
@@ -103,11 +104,21 @@ record NodeAnswer(JsonNode result) {
         }
         return new Commit(
                 height,
+                commit.path("round").asInt(),
+                committedBlock(commit),
                 time(header, "time"),
                 precommits,
                 result.path("canonical").asBoolean(false),
                 commit.path("signatures").size(),
                 header.path("validators_hash").asText());
+    }
+
+    private static BlockId committedBlock(JsonNode commit) {
+        try {
+            return Precommit.blockId(commit.path("block_id"));
+        } catch (IllegalArgumentException malformed) {
+            return BlockId.NIL;
+        }
     }
 
     /**
@@ -130,11 +141,12 @@ record NodeAnswer(JsonNode result) {
     ConsensusState consensusState() throws IOException {
         JsonNode state = result.path("round_state");
         Matcher position = POSITION.matcher(state.path("height/round/step").asText());
-        if (!position.matches() || !state.path("height_vote_set").isArray()) {
+        JsonNode rounds = state.path("height_vote_set");
+        if (!position.matches() || !(rounds.isArray() || rounds.isNull())) {
             throw new IOException("the answer is not a consensus state");
         }
         List<ConsensusState.Vote> votes = new ArrayList<>();
-        for (JsonNode round : state.path("height_vote_set")) {
+        for (JsonNode round : rounds) {
             votes(round.path("prevotes"), Step.PREVOTE, votes);
             votes(round.path("precommits"), Step.PRECOMMIT, votes);
         }
@@ -143,7 +155,8 @@ record NodeAnswer(JsonNode result) {
                 Integer.parseInt(position.group(2)),
                 Integer.parseInt(position.group(3)),
                 address(state.path("proposer").path("address")),
-                votes);
+                votes,
+                rounds.isArray());
     }
 
     /** A vote in an unknown format fails the answer: to skip it would hide a signature. */

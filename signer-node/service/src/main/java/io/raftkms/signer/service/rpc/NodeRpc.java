@@ -26,7 +26,8 @@ import java.util.function.Function;
  * <caption>Why an answer belongs to the chain</caption>
  * <tr><td>{@code /status}, {@code /commit}<td>it names the chain
  * <tr><td>{@code /validators}<td>it has the size and all signers of the chain's commit at that height
- * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain
+ * <tr><td>{@code /consensus_state}<td>it is at the chain's height, and its proposer or a voter is a validator of the chain,
+ *     unless it shows no votes
  * </table>
  */
 public final class NodeRpc {
@@ -153,7 +154,8 @@ public final class NodeRpc {
             throw new IOException("the consensus state is at height " + state.height() + ", but the newest block is "
                     + newest.height());
         }
-        if (!newest.contains(state.proposer())
+        if (state.showsVotes()
+                && !newest.contains(state.proposer())
                 && newest.powers().keySet().stream()
                         .allMatch(one -> state.votesOf(one).isEmpty())) {
             throw new IOException("the consensus state names no validator of the chain");

@@ -39,4 +39,10 @@ public record ValidatorSet(long height, Map<String, Long> powers) {
     public boolean needs(Collection<String> addresses) {
         return share(addresses) >= 1.0 / 3;
     }
+
+    /** Whether these validators have more than two thirds of the voting power, so that they need no other vote. */
+    public boolean decides(Collection<String> addresses) {
+        // CometBFT limits the total power to an eighth of the range, so neither product overflows.
+        return 3 * power(addresses) > 2 * totalPower();
+    }
 }

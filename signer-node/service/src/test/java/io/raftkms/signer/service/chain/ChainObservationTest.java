@@ -1,5 +1,12 @@
 package io.raftkms.signer.service.chain;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
+import io.raftkms.signer.service.rpc.Commit;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -43,6 +50,7 @@ import org.junit.jupiter.api.Timeout;
 class ChainObservationTest {
     private static final String CHAIN = "chain-1";
     private static final Instant NOW = FakeNode.GENESIS.plusSeconds(100);
+    private static final BlockId ANOTHER_BLOCK = new BlockId(Requests.BLOCK.partsHash(), 1, Requests.BLOCK.hash());
 
     private final FakeMember member = new FakeMember();
     private final AtomicLong nanos = new AtomicLong();
@@ -84,10 +92,11 @@ class ChainObservationTest {
         nanos.addAndGet(Duration.ofMillis(300).toNanos());
 
         ChainObservation expected = new ChainObservation(
-                CHAIN, 104L, 300L, false, null, null, List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1)));
+                CHAIN, 104L, 300L, false, null, null, List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0)));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
-                .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1}");
+                .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")
+                .contains("\"votes_not_counted\":false,\"proposals_lost_in_a_row\":0}");
         assertThat(Json.LENIENT.readValue(Json.LENIENT.writeValueAsBytes(seen()), ChainObservation.class))
                 .isEqualTo(expected);
 
@@ -109,6 +118,134 @@ class ChainObservationTest {
         lookAt(101);
         assertThat(seen().halted()).isFalse();
         assertThat(seen().waitsAt()).isNull();
+    }
+
+    @Test
+    void haltWithoutOurSignedVoteIsOursUntilTheVoteArrives() {
+        lookAt(100);
+        sign(101);
+        watchFor(10);
+        assertThat(own().votesNotCounted()).isTrue();
+
+        node.hasVote(address, 101, 0, Step.PRECOMMIT);
+        watchFor(5);
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().votesNotCounted()).isFalse();
+    }
+
+    @Test
+    void uncountedVoteIsForgottenWithTheNextBlock() {
+        lookAt(100);
+        sign(101);
+        watchFor(10);
+
+        lookAt(101);
+
+        assertThat(own().votesNotCounted()).isFalse();
+    }
+
+    @Test
+    void haltIsNotOursWhileNothingIsSignedThereOrTheVoteIsNew() {
+        sign(100);
+        lookAt(100);
+        watchFor(15);
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().votesNotCounted()).isFalse();
+
+        sign(101);
+        watchFor(5);
+        assertThat(own().votesNotCounted()).isFalse();
+    }
+
+    @Test
+    void haltIsNotThatOfAJailedValidator() {
+        node.jailedFrom(100);
+        lookAt(100);
+        sign(101);
+        watchFor(15);
+
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().votesNotCounted()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, PREVOTE, true", "1, PRECOMMIT, false", "2, PREVOTE, false"})
+    void withoutVotesOnlyAValidatorThatDecidesAloneAndIsStuckAfterItsPrevoteIsBlamed(
+            int parts, Step last, boolean blamed) {
+        node.fail("/consensus_state");
+        node.hasOnePartOf(parts);
+        lookAt(100);
+        reserve(new CanonicalVote(last.messageType(), 101, 0, Requests.BLOCK, Requests.TIME, CHAIN));
+        watchFor(10);
+
+        assertThat(seen().halted()).isTrue();
+        assertThat(own().votesNotCounted()).isEqualTo(blamed);
+    }
+
+    @Test
+    void chainThatNeverMakesItsFirstBlockIsHaltedOnceTheClusterHasSigned() {
+        node.beginsAt(101);
+        watchFor(30);
+        assertThat(seen().halted()).isNull();
+
+        sign(101);
+        watchFor(10);
+
+        assertThat(seen().waitsAt()).isEqualTo(101);
+        assertThat(own().votesNotCounted()).isTrue();
+    }
+
+    @Test
+    void proposalsThatBecomeNoBlocksAreCountedUntilOneDoes() {
+        lookAt(100);
+        for (long height = 101; height <= 103; height++) {
+            decide(height, 0, ANOTHER_BLOCK);
+        }
+        assertThat(own().proposalsLostInARow()).isEqualTo(3);
+        assertThat(watch.warnings()).anyMatch(line -> line.contains("3 proposals of " + address));
+
+        decide(104, 1, ANOTHER_BLOCK);
+        assertThat(own().proposalsLostInARow()).as("round 0 has decided").isEqualTo(3);
+
+        decide(105, 0, Requests.BLOCK);
+        assertThat(own().proposalsLostInARow()).isZero();
+        assertThat(watch.warnings()).noneMatch(line -> line.contains("proposals"));
+    }
+
+    @Test
+    void lostProposalsOfAJailedValidatorAreForgotten() {
+        node.jailedFrom(102);
+        lookAt(100);
+        decide(101, 0, ANOTHER_BLOCK);
+        assertThat(own().proposalsLostInARow()).isEqualTo(1);
+
+        lookAt(103);
+
+        assertThat(own().proposalsLostInARow()).isZero();
+    }
+
+    @Test
+    void lostProposalsAreNoLongerRecentAfterAHundredBlocks() {
+        OwnProposals proposals = new OwnProposals(CHAIN, address);
+        reserve(new CanonicalProposal(101, 0, -1, Requests.BLOCK, Requests.TIME, CHAIN));
+        proposals.remember(member.ledger().key(key).orElseThrow());
+
+        List<Long> counts = new ArrayList<>();
+        for (long height : List.of(101L, 200L, 201L)) {
+            proposals.add(new Commit(height, 0, ANOTHER_BLOCK, NOW, Map.of(), true, 1, ""));
+            counts.add(proposals.recentlyLostInARow());
+        }
+
+        assertThat(counts).containsExactly(1L, 1L, 0L);
+    }
+
+    /** The cluster proposes {@link Requests#BLOCK} in a round, and the chain commits a block in round 0. */
+    private void decide(long height, int proposedIn, BlockId committed) {
+        reserve(new CanonicalProposal(height, proposedIn, -1, Requests.BLOCK, Requests.TIME, CHAIN));
+        node.signedIn(
+                new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, committed, Requests.TIME, CHAIN),
+                ByteString.EMPTY);
+        lookAt(height + 1);
     }
 
     @Test
@@ -236,12 +373,12 @@ class ChainObservationTest {
         assertThat(watch.warnings()).singleElement().asString().contains("4 commits in a row");
 
         lookAt(112);
-        assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, false, 0.0, 4, 4, 0, 0, 0, false, 0));
         assertThat(watch.warnings()).isEmpty();
         assertThat(metrics.text()).contains("result=\"missing\"} 4");
 
         lookAt(113);
-        assertThat(own()).isEqualTo(new KeyObservation(address, true, 0.25, 5, 5, 0, 1, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, true, 0.25, 5, 5, 0, 1, 0, false, 0));
         assertThat(Collections.frequency(node.asked, "/validators")).isEqualTo(3);
     }
 
@@ -251,7 +388,7 @@ class ChainObservationTest {
         lookAt(100);
         lookAt(102);
 
-        assertThat(own()).isEqualTo(new KeyObservation(address, null, null, 2, 2, 0, 2, 0));
+        assertThat(own()).isEqualTo(new KeyObservation(address, null, null, 2, 2, 0, 2, 0, false, 0));
     }
 
     @Test
@@ -293,9 +430,11 @@ class ChainObservationTest {
     }
 
     private void sign(long height) {
-        CanonicalVote vote =
-                new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, Requests.TIME, CHAIN);
-        member.commit(new Command.Reserve(key, new Reservation(vote.at().orElseThrow(), vote.signBytes())));
+        reserve(new CanonicalVote(Step.PRECOMMIT.messageType(), height, 0, Requests.BLOCK, Requests.TIME, CHAIN));
+    }
+
+    private void reserve(CanonicalMessage message) {
+        member.commit(new Command.Reserve(key, new Reservation(message.at().orElseThrow(), message.signBytes())));
     }
 
     private ChainObservation seen() {

@@ -304,6 +304,26 @@ class MarkConfirmationTest {
     }
 
     @Test
+    void aNewLeaderBeginsWithTheBlockOfItsFirstCheck() {
+        configured.add(new ChainSettings(
+                CHAIN, new KeyFormat.Hex(), false, Optional.of(new CommitSettings(List.of(node.uri()), false))));
+        enrolledAt(500);
+        MarkConfirmations confirmations = confirmations();
+        member.follow(FakeMember.B, 2);
+        confirmations.check();
+        assertThat(confirmations.progress(keyId)).isEmpty();
+
+        node.isAt(501);
+        member.lead(3);
+        confirmations.check();
+        await().until(() -> confirmations.progress(keyId).orElseThrow().contains("block 503 is needed"));
+        node.isAt(503);
+
+        await().until(() -> state().doubt().isEmpty());
+        assertThat(state().mark()).isEqualTo(HeightRoundStep.endOf(503));
+    }
+
+    @Test
     void aRelaysRpcThatNobodyAskedForDelaysNothingWhileItIsAbsent() {
         enrolledAt(20);
         MarkConfirmations confirmations = behindRelay(RelayNode.USUAL_RPC);

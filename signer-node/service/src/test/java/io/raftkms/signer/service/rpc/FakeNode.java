@@ -69,6 +69,7 @@ public final class FakeNode implements AutoCloseable {
     /** Paths of all requests, in order. */
     public final List<String> asked = new CopyOnWriteArrayList<>();
 
+    private volatile long firstHeight = 1;
     private volatile long earliest = 1;
     private volatile LongFunction<Optional<SignedVote>> habit = height -> Optional.empty();
     /** Heights of the commits that were asked for, in order. */
@@ -139,6 +140,16 @@ public final class FakeNode implements AutoCloseable {
         makes(0);
         isAt(newest);
         roundStep = 4;
+    }
+
+    /** The chain has no block, and has begun this first height in vain. */
+    public void beginsAt(long first) {
+        haltsAfter(0);
+        firstHeight = first;
+    }
+
+    private long openHeight() {
+        return Math.max(firstHeight, height.get() + 1);
     }
 
     /** The chain makes no block until a transaction comes, as with {@code create_empty_blocks = false}. */
@@ -308,7 +319,7 @@ public final class FakeNode implements AutoCloseable {
     private String validators(HttpExchange exchange) {
         long block = exchange.getRequestURI().getQuery().contains("height=")
                 ? parameter(exchange, "height")
-                : height.get() + 1;
+                : openHeight();
         Map<String, Long> powers = validators.apply(block);
         long perPage = parameter(exchange, "per_page");
         String page = powers.keySet().stream()
@@ -322,7 +333,7 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private String consensusState() {
-        long open = height.get() + 1;
+        long open = openHeight();
         List<String> set = validators.apply(open).keySet().stream().sorted().toList();
         int last = openVotes.stream().mapToInt(OpenVote::round).reduce(round + 1, Math::max);
         List<String> rounds = new ArrayList<>();

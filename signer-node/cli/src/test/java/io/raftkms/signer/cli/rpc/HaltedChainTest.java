@@ -1,0 +1,72 @@
+package io.raftkms.signer.cli.rpc;
+
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.service.rpc.ChainRpc;
+import io.raftkms.signer.service.rpc.FakeNode;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
+/** A chain with a block every second, whose newest block is 100. */
+class HaltedChainTest {
+    private static final String CHAIN = "chain-1";
+
+    @AutoClose
+    private FakeNode node;
+
+    private ChainRpc chain;
+
+    @BeforeEach
+    void begin() throws IOException {
+        node = new FakeNode(CHAIN, "A".repeat(40));
+        node.haltsAfter(100);
+        chain = new ChainRpc(CHAIN, List.of(node.uri()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1, false", "0, true", "2999, true", "3000, false"})
+    void onlyARecentBlockSparesTheWaitForTheNext(long ageMillis, boolean onTime) throws Exception {
+        assertThat(HaltedChain.isOnTime(chain, after(ageMillis))).isEqualTo(onTime);
+    }
+
+    @Test
+    void nodeThatShowsNoVotesDoesNotPassForOneThatHasNone() {
+        node.answersOnce("/consensus_state", 200, """
+                {"result": {"round_state": {"height/round/step": "101/0/4", "height_vote_set": null}}}""");
+
+        assertThatThrownBy(() -> HaltedChain.votesAbove(chain, 100))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("do not show their votes");
+    }
+
+    @Test
+    void markAboveAChainWithoutNewBlocksIsWarnedOfEvenIfItsVotesCannotBeRead() {
+        node.times(100, FakeNode.GENESIS, Duration.ofMillis(1));
+        node.fail("/consensus_state");
+        List<String> said = new ArrayList<>();
+
+        new ChainReading(CHAIN, List.of(node.uri()), after(0), said::add)
+                .warnIfHaltedBelow(HeightRoundStep.endOf(110), Optional.empty(), "Wait.");
+
+        assertThat(said)
+                .singleElement()
+                .asString()
+                .startsWith("warning: chain chain-1 may be halted: no block has come after 100");
+    }
+
+    private static Clock after(long millis) {
+        return Clock.fixed(FakeNode.GENESIS.plusSeconds(100).plusMillis(millis), ZoneOffset.UTC);
+    }
+}
