@@ -3,6 +3,7 @@ package io.raftkms.signer.config;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.protocol.files.SecretSeed;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Place;
@@ -128,7 +129,7 @@ public record ValidatorSettings(
 
     /** The link to this node, with an identity key that was read before; a unix socket needs none. */
     public LinkSettings link(Optional<IdentityKey> identity, LinkMode mode, boolean rawBytes) {
-        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes);
+        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes ? Network.ofRawBytes() : Network.stock());
     }
 
     /** Why {@link ValidatorAddress#parse} does not accept a text as an address; this ends a sentence about the text. */

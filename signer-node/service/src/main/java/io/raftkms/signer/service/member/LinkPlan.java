@@ -89,7 +89,7 @@ record LinkPlan(
                             link.address(),
                             link.maxHeight(),
                             link.mode(),
-                            link.rawBytes(),
+                            link.network(),
                             link.identity().map(IdentityKey::nodeId)));
         }
         return described;

@@ -3,6 +3,7 @@ package io.raftkms.signer.service.member;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.devices.StrayKeyFile;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -146,9 +147,9 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     }
 
     @Override
-    public boolean allowsRawBytes(String chainId) {
+    public Network network(String chainId) {
         ChainSettings chain = current.chainsById().get(chainId);
-        return chain != null && chain.rawBytes();
+        return chain != null && chain.rawBytes() ? Network.ofRawBytes() : Network.stock();
     }
 
     /** Whether votes on a chain may be reserved before they are asked for. Nobody gives a share for a guess. */

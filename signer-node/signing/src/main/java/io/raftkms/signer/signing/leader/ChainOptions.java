@@ -1,9 +1,11 @@
 package io.raftkms.signer.signing.leader;
 
+import io.raftkms.protocol.network.Network;
+
 /** What this member's configuration allows on a chain. A reload can change each answer. Both must return at once. */
 public interface ChainOptions {
-    /** Whether Celestia's raw bytes may be signed. */
-    boolean allowsRawBytes(String chainId);
+    /** The chain's setting {@code network}; {@link Network#stock} if it has none, or if the chain is unknown. */
+    Network network(String chainId);
 
     /** Whether {@code guess_votes} is on, and no key of the chain is a threshold key. */
     boolean guessesVotes(String chainId);

@@ -3,6 +3,7 @@ package io.raftkms.signer.signing.leader;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.network.Network;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -51,7 +52,7 @@ public final class SigningConditions {
     }
 
     boolean allowsRawBytes(String chainId) {
-        return options.allowsRawBytes(chainId);
+        return options.network(chainId).equals(Network.ofRawBytes());
     }
 
     boolean countsAsEvidence(KeyState state, Reservation request) {

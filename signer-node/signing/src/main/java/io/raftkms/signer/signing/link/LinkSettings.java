@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import java.util.Optional;
@@ -11,7 +12,7 @@ import java.util.OptionalLong;
  * @param name name of the validator node in logs; its address, unless the operator chose a name
  * @param maxHeight highest height that is signed over this link, if limited ({@code max_height}, as in tmkms)
  * @param identity this member's identity key for Secret Connection or Noise; needed for TCP only
- * @param rawBytes whether the node may ask for signatures over Celestia's raw bytes
+ * @param network how the node's requests are read and answered
  */
 public record LinkSettings(
         String name,
@@ -20,7 +21,7 @@ public record LinkSettings(
         OptionalLong maxHeight,
         Optional<IdentityKey> identity,
         LinkMode mode,
-        boolean rawBytes) {
+        Network network) {
     public LinkSettings {
         if (address instanceof ValidatorAddress.Tcp && identity.isEmpty()) {
             throw new IllegalArgumentException("a tcp link needs an identity key: " + address);

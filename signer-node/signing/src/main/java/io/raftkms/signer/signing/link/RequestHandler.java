@@ -12,6 +12,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.DelimitedReader;
 import io.raftkms.protocol.privval.MessageLengthException;
@@ -259,7 +260,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             }
         }
         // The configuration allows raw bytes, and thereby says which layout they have.
-        PrivvalRequest request = settings.rawBytes() && message instanceof PrivvalRequest.RawBytes raw
+        PrivvalRequest request = settings.network().equals(Network.ofRawBytes()) && message instanceof PrivvalRequest.RawBytes raw
                 ? RequestCodec.celestia(raw).<PrivvalRequest>map(known -> known).orElse(raw)
                 : message;
         owner.received(request);
@@ -331,7 +332,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private Optional<Reason> refusal(PrivvalRequest request) {
         if (!(request instanceof PrivvalRequest.OfChain named)) {
             return Optional.of(
-                    settings.rawBytes()
+                    settings.network().equals(Network.ofRawBytes())
                             ? ReasonCode.INVALID_REQUEST.because(
                                     "these raw bytes are not in the layout of Celestia's nodes")
                             : ReasonCode.RAW_BYTES_OFF.because(settings.chainId(), "this member"));

@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import java.util.List;
@@ -19,7 +20,7 @@ public interface OwnKeys {
                 .findFirst();
     }
 
-    boolean allowsRawBytes(String chainId);
+    Network network(String chainId);
 
     /** One for each threshold key. */
     default List<ShareKeyFile> shareFiles() {

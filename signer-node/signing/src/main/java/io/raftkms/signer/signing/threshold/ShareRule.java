@@ -7,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
@@ -93,7 +94,7 @@ final class ShareRule {
         if (rawChain.isPresent() && !RawBytesGuard.looksCanonical(text)) {
             KeyState state = state(key, rawChain.get());
             ShareRefusal.unless(
-                    keys.allowsRawBytes(rawChain.get()), "it lacks raw_bytes = true in its [[chain]] table");
+                    keys.network(rawChain.get()).equals(Network.ofRawBytes()), "it lacks raw_bytes = true in its [[chain]] table");
             ShareRefusal.unless(!state.sealed() && state.pause().isEmpty(), "the key is sealed or paused");
             return text;
         }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.leader;
 
+import io.raftkms.protocol.network.Network;
 import java.util.Set;
 
 /** The chains on which each option is on. A test changes the sets as a reload would. */
@@ -7,8 +8,8 @@ public record TestChainOptions(Set<String> rawBytes, Set<String> guessing) imple
     public static final TestChainOptions NONE = new TestChainOptions(Set.of(), Set.of());
 
     @Override
-    public boolean allowsRawBytes(String chainId) {
-        return rawBytes.contains(chainId);
+    public Network network(String chainId) {
+        return rawBytes.contains(chainId) ? Network.ofRawBytes() : Network.stock();
     }
 
     @Override

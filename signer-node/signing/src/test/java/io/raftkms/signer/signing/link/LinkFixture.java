@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.link;
 
 import io.raftkms.consensus.names.HostNames;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.protocol.secretconnection.NodeId;
@@ -117,7 +118,7 @@ public final class LinkFixture implements AutoCloseable {
     public ValidatorLinks memberWithRawBytes(SimulatedValidator validator) {
         LinkSettings link = link(validator.name(), address(validator.address(), Optional.empty()), LinkMode.ALL);
         LinkSettings allowed = new LinkSettings(
-                link.name(), link.address(), link.chainId(), link.maxHeight(), link.identity(), link.mode(), true);
+                link.name(), link.address(), link.chainId(), link.maxHeight(), link.identity(), link.mode(), Network.ofRawBytes());
         return member(Transport.available(), signatures, List.of(allowed));
     }
 
@@ -147,7 +148,7 @@ public final class LinkFixture implements AutoCloseable {
                 OptionalLong.empty(),
                 Optional.of(IdentityKey.generate(random)),
                 mode,
-                false);
+                Network.stock());
     }
 
     public static ValidatorAddress address(SocketAddress listen, Optional<NodeId> pin) {

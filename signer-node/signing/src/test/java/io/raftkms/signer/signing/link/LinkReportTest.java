@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.Link.LinkReport;
@@ -37,7 +38,7 @@ class LinkReportTest {
                 OptionalLong.empty(),
                 Optional.empty(),
                 mode,
-                false));
+                Network.stock()));
     }
 
     @BeforeEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Ed25519Verifier;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.SignBytes;
@@ -89,7 +90,7 @@ class RawBytesLinkTest {
                         OptionalLong.empty(),
                         plain.identity(),
                         plain.mode(),
-                        rawBytes)));
+                        rawBytes ? Network.ofRawBytes() : Network.stock())));
         node.start();
         return node;
     }

@@ -10,6 +10,7 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
@@ -64,7 +65,7 @@ class RequestHandlerTest {
                 OptionalLong.of(MAX_HEIGHT),
                 Optional.empty(),
                 LinkMode.ALL,
-                false);
+                Network.stock());
         LinkCollaborators member = new LinkCollaborators(
                 LinkTimings.standard(Duration.ofMillis(1_500)),
                 signatures,

@@ -320,8 +320,8 @@ final class ShareHolders implements AutoCloseable {
         }
 
         @Override
-        public boolean allowsRawBytes(String chainId) {
-            return rawBytes;
+        public io.raftkms.protocol.network.Network network(String chainId) {
+            return rawBytes ? io.raftkms.protocol.network.Network.ofRawBytes() : io.raftkms.protocol.network.Network.stock();
         }
     }
 }
