@@ -3,13 +3,14 @@ package io.raftkms.protocol;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Locale;
 
 /**
  * A validator's public key.
  *
  * @param type the signature scheme
- * @param bytes the key in the encoding of its type: 32 bytes for Ed25519, 33 for a compressed secp256k1 key, 96 for an
- *     uncompressed BLS12-381 point, 1,952 for ML-DSA-65
+ * @param bytes the key in the encoding of its type: 32 bytes for Ed25519, 33 for a compressed point of secp256k1 and
+ *     65 for an uncompressed one, 96 for an uncompressed BLS12-381 point, 1,952 for ML-DSA-65
  */
 public record ConsensusPublicKey(KeyType type, ByteString bytes) {
     private static final int MOST_DIGITS = 200;
@@ -23,17 +24,41 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
     }
 
     /**
-     * Reads the {@link #hex} form. The type follows from the length.
+     * Reads the {@link #hex} form. The name of the type and a colon may precede the digits of any key.
      *
      * @throws IllegalArgumentException if no type has keys of this form
      */
     public static ConsensusPublicKey ofHex(String hex) {
-        ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(hex));
+        int colon = hex.indexOf(':');
+        ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(hex.substring(colon + 1)));
+        if (colon < 0) {
+            return ofBytes(bytes);
+        }
+        KeyType type = KeyType.named(hex.substring(0, colon).toLowerCase(Locale.ROOT))
+                .orElseThrow(() -> new IllegalArgumentException("the text before the colon names no key type"));
+        return new ConsensusPublicKey(type, bytes);
+    }
+
+    /**
+     * The key that these bytes are if nothing names their type: 33 bytes are a secp256k1 key.
+     *
+     * @throws IllegalArgumentException if no type has keys of this length
+     */
+    public static ConsensusPublicKey ofBytes(ByteString bytes) {
         return Arrays.stream(KeyType.values())
-                .filter(type -> type.publicKeyBytes() == bytes.size())
+                .filter(type -> type.publicKeyBytes() == bytes.size() && !needsName(type))
                 .findFirst()
                 .map(type -> new ConsensusPublicKey(type, bytes))
                 .orElseThrow(() -> new IllegalArgumentException("no public key has " + bytes.size() + " bytes"));
+    }
+
+    private static boolean needsName(KeyType type) {
+        return type == KeyType.SECP256K1_ETH;
+    }
+
+    /** What a text puts before the key's bytes: the type and a colon if their length suggests another type. */
+    public String typePrefix() {
+        return needsName(type) ? type + ":" : "";
     }
 
     /**
@@ -48,9 +73,12 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
         return bytes;
     }
 
-    /** The key in lower-case hexadecimal, as configurations, commands and reports have it. */
+    /**
+     * The key as configurations, commands and reports have it: lower-case hexadecimal, after its {@link #typePrefix}.
+     * Two keys are equal exactly if these texts are.
+     */
     public String hex() {
-        return HexFormat.of().formatHex(bytes.toByteArray());
+        return typePrefix() + HexFormat.of().formatHex(bytes.toByteArray());
     }
 
     /** A key for a sentence: its {@link #hex} form, or only the beginning if that would fill the terminal. */

@@ -2,7 +2,9 @@ package io.raftkms.protocol;
 
 import com.google.protobuf.ByteString;
 import java.math.BigInteger;
+import java.util.Arrays;
 import java.util.Optional;
+import org.bouncycastle.crypto.digests.KeccakDigest;
 import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.ECDomainParameters;
@@ -10,54 +12,124 @@ import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.HMacDSAKCalculator;
+import org.bouncycastle.math.ec.ECAlgorithms;
+import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.FixedPointCombMultiplier;
 import org.bouncycastle.util.BigIntegers;
 
 /**
- * ECDSA on the curve secp256k1 as CometBFT uses it: the SHA-256 of the message is signed, and the signature is r and s,
- * 32 bytes each. The nonce follows from key and message (RFC 6979), so there is no random number that could repeat and
- * reveal the key.
+ * ECDSA on the curve secp256k1, for the three key types that use it. {@link KeyType#SECP256K1} signs the SHA-256 of the
+ * message, and the signature is r and s, 32 bytes each. The other two sign its Keccak-256, as Ethereum does, and append
+ * a recovery byte, 0 or 1. The nonce follows from key and digest (RFC 6979), so there is no random number that could
+ * repeat and reveal the key.
+ *
+ * <p>Every method throws {@link IllegalArgumentException} for a key type of another curve.
  */
 public final class Secp256k1 {
     /** Length of a private key, a number from 1 to the group order, big-endian. */
     public static final int SECRET_BYTES = 32;
 
+    /** Length of a signature without a recovery byte. */
     public static final int SIGNATURE_BYTES = 64;
 
     static final int NUMBER_BYTES = SIGNATURE_BYTES / 2;
     static final ECDomainParameters GROUP = new ECDomainParameters(CustomNamedCurves.getByName("secp256k1"));
     private static final BigInteger HALF_ORDER = GROUP.getN().shiftRight(1);
+    private static final int KECCAK_BITS = 256;
 
     private Secp256k1() {}
 
-    /** The compressed public key; empty if the secret is 0 or not below the group order. */
-    public static Optional<ConsensusPublicKey> publicKey(byte[] secret) {
-        BigInteger scalar = new BigInteger(1, secret);
-        if (scalar.signum() == 0 || scalar.compareTo(GROUP.getN()) >= 0) {
-            return Optional.empty();
+    /** The public key of a secret; empty if the secret is 0 or not below the group order. */
+    public static Optional<ConsensusPublicKey> publicKey(KeyType type, byte[] secret) {
+        return Optional.of(new BigInteger(1, secret))
+                .filter(Secp256k1::isScalar)
+                .map(scalar -> key(type, new FixedPointCombMultiplier().multiply(GROUP.getG(), scalar)));
+    }
+
+    /** The public key that is this point, compressed or not (SEC 1); empty if the bytes are no point of the curve. */
+    public static Optional<ConsensusPublicKey> ofPoint(KeyType type, byte[] encoded) {
+        return point(encoded).map(point -> key(type, point.getQ()));
+    }
+
+    private static ConsensusPublicKey key(KeyType type, ECPoint point) {
+        boolean compressed = checked(type) != KeyType.SECP256K1_ETH_UNCOMPRESSED;
+        return new ConsensusPublicKey(type, ByteString.copyFrom(point.getEncoded(compressed)));
+    }
+
+    /** The 32 bytes that ECDSA signs for a message. */
+    public static byte[] digest(KeyType type, byte[] message) {
+        if (checked(type) == KeyType.SECP256K1) {
+            return Sha256.of(message);
         }
-        byte[] point = new FixedPointCombMultiplier()
-                .multiply(GROUP.getG(), scalar)
-                .normalize()
-                .getEncoded(true);
-        return Optional.of(new ConsensusPublicKey(KeyType.SECP256K1, ByteString.copyFrom(point)));
+        KeccakDigest keccak = new KeccakDigest(KECCAK_BITS);
+        keccak.update(message, 0, message.length);
+        byte[] digest = new byte[keccak.getDigestSize()];
+        keccak.doFinal(digest, 0);
+        return digest;
     }
 
     /**
      * Signs a message. Copies of the secret stay in memory until they are overwritten, since Java's big numbers cannot
      * be wiped.
      *
-     * @param secret one that has a public key
+     * @param key the public key of the secret
      */
-    public static byte[] sign(byte[] secret, byte[] message) {
+    public static byte[] sign(ConsensusPublicKey key, byte[] secret, byte[] message) {
         ECDSASigner signer = new ECDSASigner(new HMacDSAKCalculator(new SHA256Digest()));
         signer.init(true, new ECPrivateKeyParameters(new BigInteger(1, secret), GROUP));
-        BigInteger[] numbers = signer.generateSignature(Sha256.of(message));
-        BigInteger s = numbers[1];
-        byte[] signature = new byte[SIGNATURE_BYTES];
-        BigIntegers.asUnsignedByteArray(numbers[0], signature, 0, NUMBER_BYTES);
-        BigIntegers.asUnsignedByteArray(isLow(s) ? s : GROUP.getN().subtract(s), signature, NUMBER_BYTES, NUMBER_BYTES);
+        byte[] digest = digest(key.type(), message);
+        BigInteger[] numbers = signer.generateSignature(digest);
+        return key.type() == KeyType.SECP256K1
+                ? encode(numbers[0], low(numbers[1]), SIGNATURE_BYTES)
+                : signature(key, digest, numbers[0], numbers[1])
+                        .orElseThrow(() -> new IllegalArgumentException("the secret belongs to another key"));
+    }
+
+    /**
+     * Turns the two numbers of any ECDSA signer, such as a device, into the signature that a node accepts: with the
+     * smaller s, and with the recovery byte if the key's type has one.
+     *
+     * @param digest the {@link #digest} that was signed
+     * @return empty if the numbers are no signature of this digest under this key
+     */
+    public static Optional<byte[]> signature(ConsensusPublicKey key, byte[] digest, BigInteger r, BigInteger s) {
+        int length = signatureBytes(key.type());
+        BigInteger low = low(s);
+        return point(key.bytes().toByteArray())
+                .flatMap(point -> recoveryByte(point.getQ(), digest, r, low))
+                .map(recovery -> {
+                    byte[] signature = encode(r, low, length);
+                    Arrays.fill(signature, SIGNATURE_BYTES, length, recovery);
+                    return signature;
+                });
+    }
+
+    private static byte[] encode(BigInteger r, BigInteger s, int length) {
+        byte[] signature = new byte[length];
+        BigIntegers.asUnsignedByteArray(r, signature, 0, NUMBER_BYTES);
+        BigIntegers.asUnsignedByteArray(s, signature, NUMBER_BYTES, NUMBER_BYTES);
         return signature;
+    }
+
+    /**
+     * Recomputes the nonce's point as verification does. Its x is r, and the recovery byte says whether its y is odd.
+     * Empty if x is not r. That includes an x above the group order, which no recovery byte of 0 or 1 can express and
+     * which occurs once in 2^128 signatures.
+     */
+    private static Optional<Byte> recoveryByte(ECPoint key, byte[] digest, BigInteger r, BigInteger s) {
+        if (!isScalar(r) || !isScalar(s)) {
+            return Optional.empty();
+        }
+        BigInteger order = GROUP.getN();
+        BigInteger inverse = BigIntegers.modOddInverseVar(order, s);
+        BigInteger ofDigest = new BigInteger(1, digest).multiply(inverse).mod(order);
+        BigInteger ofKey = r.multiply(inverse).mod(order);
+        ECPoint nonce = ECAlgorithms.sumOfTwoMultiplies(GROUP.getG(), ofDigest, key, ofKey)
+                .normalize();
+        if (nonce.isInfinity() || !nonce.getAffineXCoord().toBigInteger().equals(r)) {
+            return Optional.empty();
+        }
+        return Optional.of((byte) (nonce.getAffineYCoord().testBitZero() ? 1 : 0));
     }
 
     /**
@@ -68,29 +140,61 @@ public final class Secp256k1 {
         return s.compareTo(HALF_ORDER) <= 0;
     }
 
+    private static BigInteger low(BigInteger s) {
+        return isLow(s) ? s : GROUP.getN().subtract(s);
+    }
+
     /**
      * Verifies signatures under one public key, which is decoded once. No signature verifies under bytes that are not a
-     * valid curve point. As CometBFT, refuses the larger of the two possible values of s.
-     *
-     * @throws IllegalArgumentException for a key of another type
+     * valid curve point. As CometBFT, refuses the larger of the two possible values of s. Nodes with compressed keys
+     * check the recovery byte; those with uncompressed keys only require that it is there.
      */
     static SignatureVerifier verifier(ConsensusPublicKey key) {
-        Optional<ECPublicKeyParameters> point =
-                point(key.bytesOf(KeyType.SECP256K1).toByteArray());
+        int length = signatureBytes(key.type());
+        Optional<ECPublicKeyParameters> point = point(key.bytes().toByteArray());
         return (bytes, signature) -> {
-            if (point.isEmpty() || signature.size() != SIGNATURE_BYTES) {
+            if (point.isEmpty() || signature.size() != length) {
                 return false;
             }
-            BigInteger r =
-                    new BigInteger(1, signature.substring(0, NUMBER_BYTES).toByteArray());
-            BigInteger s = new BigInteger(1, signature.substring(NUMBER_BYTES).toByteArray());
+            BigInteger r = number(signature, 0);
+            BigInteger s = number(signature, NUMBER_BYTES);
+            if (!isLow(s)) {
+                return false;
+            }
+            byte[] digest = digest(key.type(), bytes.toByteArray());
+            if (key.type() == KeyType.SECP256K1_ETH) {
+                return recoveryByte(point.get().getQ(), digest, r, s)
+                        .equals(Optional.of(signature.byteAt(SIGNATURE_BYTES)));
+            }
             ECDSASigner verifier = new ECDSASigner();
             verifier.init(false, point.get());
-            return isLow(s) && verifier.verifySignature(Sha256.of(bytes.toByteArray()), r, s);
+            return verifier.verifySignature(digest, r, s);
         };
     }
 
+    private static BigInteger number(ByteString signature, int from) {
+        return new BigInteger(1, signature.substring(from, from + NUMBER_BYTES).toByteArray());
+    }
+
+    private static boolean isScalar(BigInteger number) {
+        return number.signum() > 0 && number.compareTo(GROUP.getN()) < 0;
+    }
+
+    private static int signatureBytes(KeyType type) {
+        return checked(type) == KeyType.SECP256K1 ? SIGNATURE_BYTES : SIGNATURE_BYTES + 1;
+    }
+
+    private static KeyType checked(KeyType type) {
+        if (!type.onSecp256k1()) {
+            throw new IllegalArgumentException("a " + type + " key is not on the curve secp256k1");
+        }
+        return type;
+    }
+
     private static Optional<ECPublicKeyParameters> point(byte[] key) {
+        if (key.length == 0) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(new ECPublicKeyParameters(GROUP.getCurve().decodePoint(key), GROUP));
         } catch (IllegalArgumentException e) {

@@ -11,7 +11,7 @@ public interface SignatureVerifier {
     static SignatureVerifier of(ConsensusPublicKey key) {
         return switch (key.type()) {
             case ED25519 -> new Ed25519Verifier(key);
-            case SECP256K1 -> Secp256k1.verifier(key);
+            case SECP256K1, SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> Secp256k1.verifier(key);
             case BLS12_381 -> Bls12381.verifier(key);
             case ML_DSA_65 -> MlDsa65.verifier(key);
         };

@@ -27,11 +27,11 @@ class Secp256k1Test {
     @CsvFileSource(resources = "/vectors/secp256k1.csv")
     void signsAsCometBft(String message, String secret, String publicKey, String address, String signature) {
         ByteString bytes = ByteString.fromHex(message == null ? "" : message);
-        ConsensusPublicKey key = Secp256k1.publicKey(hex(secret)).orElseThrow();
+        ConsensusPublicKey key = Secp256k1.publicKey(KeyType.SECP256K1, hex(secret)).orElseThrow();
 
         assertThat(key.hex()).isEqualTo(publicKey);
         assertThat(ConsensusAddress.of(key)).hasToString(address);
-        assertThat(Secp256k1.sign(hex(secret), bytes.toByteArray()))
+        assertThat(sign(hex(secret), bytes.toByteArray()))
                 .asHexString()
                 .isEqualToIgnoringCase(signature);
         assertThat(SignatureVerifier.of(key).verifies(bytes, ByteString.fromHex(signature)))
@@ -41,14 +41,14 @@ class Secp256k1Test {
     @Property(tries = 200)
     void signatureIsDeterministicLowAndValidForItsMessageAlone(
             @ForAll @Size(32) byte[] secret, @ForAll @Size(max = 300) byte[] message, @ForAll byte other) {
-        Assume.that(Secp256k1.publicKey(secret).isPresent());
+        Assume.that(Secp256k1.publicKey(KeyType.SECP256K1, secret).isPresent());
         SignatureVerifier verifier =
-                SignatureVerifier.of(Secp256k1.publicKey(secret).orElseThrow());
+                SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
         ByteString bytes = ByteString.copyFrom(message);
 
-        ByteString signature = ByteString.copyFrom(Secp256k1.sign(secret, message));
+        ByteString signature = ByteString.copyFrom(sign(secret, message));
 
-        assertThat(Secp256k1.sign(secret, message)).isEqualTo(signature.toByteArray());
+        assertThat(sign(secret, message)).isEqualTo(signature.toByteArray());
         assertThat(s(signature).shiftLeft(1)).isLessThan(ORDER);
         assertThat(verifier.verifies(bytes, signature)).isTrue();
         assertThat(verifier.verifies(bytes.concat(ByteString.copyFrom(new byte[] {other})), signature))
@@ -59,12 +59,12 @@ class Secp256k1Test {
     @Property(tries = 50)
     void signatureWithTheLargerNumberIsRefused(@ForAll @Size(max = 100) byte[] message) {
         byte[] secret = BigIntegers.asUnsignedByteArray(HALF, BigInteger.TEN);
-        ByteString signature = ByteString.copyFrom(Secp256k1.sign(secret, message));
+        ByteString signature = ByteString.copyFrom(sign(secret, message));
         ByteString larger = signature
                 .substring(0, HALF)
                 .concat(ByteString.copyFrom(BigIntegers.asUnsignedByteArray(HALF, ORDER.subtract(s(signature)))));
 
-        assertThat(SignatureVerifier.of(Secp256k1.publicKey(secret).orElseThrow())
+        assertThat(SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
                         .verifies(ByteString.copyFrom(message), larger))
                 .isFalse();
     }
@@ -72,10 +72,10 @@ class Secp256k1Test {
     @Property(tries = 200)
     void signatureWithOneWrongBitIsRefused(@ForAll @Size(64) byte[] at, @ForAll @Size(max = 100) byte[] message) {
         byte[] secret = BigIntegers.asUnsignedByteArray(HALF, BigInteger.TWO);
-        byte[] signature = Secp256k1.sign(secret, message);
+        byte[] signature = sign(secret, message);
         signature[Math.floorMod(at[0], signature.length)] ^= (byte) (1 << Math.floorMod(at[1], 8));
 
-        assertThat(SignatureVerifier.of(Secp256k1.publicKey(secret).orElseThrow())
+        assertThat(SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
                         .verifies(ByteString.copyFrom(message), ByteString.copyFrom(signature)))
                 .isFalse();
     }
@@ -88,7 +88,7 @@ class Secp256k1Test {
                 "ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
             })
     void numberOutsideTheGroupIsNoKey(String secret) {
-        assertThat(Secp256k1.publicKey(hex(secret))).isEmpty();
+        assertThat(Secp256k1.publicKey(KeyType.SECP256K1, hex(secret))).isEmpty();
     }
 
     /** Infinity, an uncompressed mark, and a number that is no coordinate of the curve. */
@@ -105,9 +105,9 @@ class Secp256k1Test {
     @Test
     void signatureOfAnotherLengthIsRefused() {
         byte[] secret = BigIntegers.asUnsignedByteArray(HALF, BigInteger.ONE);
-        ByteString signature = ByteString.copyFrom(Secp256k1.sign(secret, new byte[0]));
+        ByteString signature = ByteString.copyFrom(sign(secret, new byte[0]));
         SignatureVerifier verifier =
-                SignatureVerifier.of(Secp256k1.publicKey(secret).orElseThrow());
+                SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
 
         assertThat(verifier.verifies(ByteString.EMPTY, signature)).isTrue();
         assertThat(verifier.verifies(ByteString.EMPTY, signature.substring(1))).isFalse();
@@ -126,7 +126,7 @@ class Secp256k1Test {
     }
 
     @Test
-    void typeOfAPublicKeyFollowsFromItsLength() {
+    void aPublicKeyKeepsItsTypeInText() {
         for (KeyType type : KeyType.values()) {
             ConsensusPublicKey key = new ConsensusPublicKey(type, ByteString.copyFrom(new byte[type.publicKeyBytes()]));
 
@@ -135,6 +135,10 @@ class Secp256k1Test {
             assertThat(ConsensusPublicKey.brief(key.hex())).hasSizeLessThanOrEqualTo(200);
         }
         assertThatIllegalArgumentException().isThrownBy(() -> ConsensusPublicKey.ofHex("00"));
+    }
+
+    private static byte[] sign(byte[] secret, byte[] message) {
+        return Secp256k1.sign(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow(), secret, message);
     }
 
     private static BigInteger s(ByteString signature) {

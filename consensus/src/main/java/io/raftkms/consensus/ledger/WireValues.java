@@ -31,6 +31,8 @@ final class WireValues {
     private static final int SECP256K1 = 2;
     private static final int BLS12_381 = 3;
     private static final int ML_DSA_65 = 4;
+    private static final int SECP256K1_ETH = 5;
+    private static final int SECP256K1_ETH_UNCOMPRESSED = 6;
 
     private WireValues() {}
 
@@ -40,6 +42,8 @@ final class WireValues {
             case SECP256K1 -> SECP256K1;
             case BLS12_381 -> BLS12_381;
             case ML_DSA_65 -> ML_DSA_65;
+            case SECP256K1_ETH -> SECP256K1_ETH;
+            case SECP256K1_ETH_UNCOMPRESSED -> SECP256K1_ETH_UNCOMPRESSED;
         };
         return KeyRecord.newBuilder()
                 .setChainId(key.chainId())
@@ -54,6 +58,8 @@ final class WireValues {
             case SECP256K1 -> KeyType.SECP256K1;
             case BLS12_381 -> KeyType.BLS12_381;
             case ML_DSA_65 -> KeyType.ML_DSA_65;
+            case SECP256K1_ETH -> KeyType.SECP256K1_ETH;
+            case SECP256K1_ETH_UNCOMPRESSED -> KeyType.SECP256K1_ETH_UNCOMPRESSED;
             default ->
                 throw new IllegalArgumentException("unknown key type " + Integer.toUnsignedString(wire.getKeyType()));
         };

@@ -12,7 +12,7 @@ import io.raftkms.protocol.KeyType;
  * <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
  * <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
  * <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as version 2
- * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}<td>also confirm, distrust, define, rotate<td>as version 2
+ * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}<td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
  * </table>
  */
 public final class KnownVersions {
@@ -28,6 +28,7 @@ public final class KnownVersions {
         return switch (type) {
             case ED25519, SECP256K1 -> 1;
             case BLS12_381, ML_DSA_65 -> 2;
+            case SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> 4;
         };
     }
 

@@ -2,6 +2,8 @@ package io.raftkms.protocol.files;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
 import java.util.HexFormat;
 import org.bouncycastle.crypto.Digest;
 import org.bouncycastle.crypto.digests.RIPEMD160Digest;
@@ -9,7 +11,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 
 /**
  * A validator's address: the first 20 bytes of SHA-256 of the public key; for secp256k1 RIPEMD-160 of SHA-256 of the
- * compressed key.
+ * compressed key; for secp256k1eth the last 20 bytes of Keccak-256 of both coordinates, as on Ethereum.
  *
  * @param bytes 20 bytes
  */
@@ -27,7 +29,17 @@ public record ConsensusAddress(ByteString bytes) {
         return switch (key.type()) {
             case ED25519, BLS12_381, ML_DSA_65 -> new ConsensusAddress(ByteString.copyFrom(hash, 0, BYTES));
             case SECP256K1 -> new ConsensusAddress(ByteString.copyFrom(hash(new RIPEMD160Digest(), hash)));
+            case SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> ethereum(key.bytes());
         };
+    }
+
+    /** Bytes that are no point are hashed as they are, so that a mistyped key can still be shown. */
+    private static ConsensusAddress ethereum(ByteString key) {
+        ByteString point = Secp256k1.ofPoint(KeyType.SECP256K1_ETH_UNCOMPRESSED, key.toByteArray())
+                .map(ConsensusPublicKey::bytes)
+                .orElse(key);
+        byte[] hash = Secp256k1.digest(KeyType.SECP256K1_ETH, point.substring(1).toByteArray());
+        return new ConsensusAddress(ByteString.copyFrom(hash, hash.length - BYTES, BYTES));
     }
 
     /** The address as CometBFT shows it: 40 upper-case hexadecimal digits. */

@@ -50,8 +50,8 @@ import org.bouncycastle.crypto.params.ParametersWithIV;
  * does not show whether a file was changed. So raftkms writes the public key in a line above, which OpenSSL skips, and
  * compares it after decryption. Two equal files are equal objects.
  *
- * <p>OpenSSL can use only Ed25519 keys. The other types have an algorithm identifier of raftkms, and the length of their
- * public key says which type they are.
+ * <p>OpenSSL can use only Ed25519 keys. The other types have an algorithm identifier of raftkms, and the line of
+ * their public key says which type they are.
  *
  * @param ciphertext whole blocks, at least one
  * @param publicKey empty for a file that OpenSSL wrote
@@ -60,7 +60,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
     private static final String BEGIN = "-----BEGIN ENCRYPTED PRIVATE KEY-----";
     private static final String END = "-----END ENCRYPTED PRIVATE KEY-----";
     private static final String PUBLIC_KEY = "Public key: ";
-    private static final Pattern PUBLIC_KEY_LINE = Pattern.compile("(?m)^" + PUBLIC_KEY + "(\\S*)\\s*$");
+    private static final Pattern PUBLIC_KEY_LINE = Pattern.compile("(?m)^" + PUBLIC_KEY + "((?:\\w+:)?)(\\S*)\\s*$");
     private static final int LINE = 64;
 
     /** Whether the content of a key file is an encrypted key, damaged or not. */
@@ -123,9 +123,11 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
 
     private static Optional<ConsensusPublicKey> publicKey(String head) throws FileFormatException {
         Matcher line = PUBLIC_KEY_LINE.matcher(head);
-        return line.find()
-                ? Optional.of(ConsensusPublicKey.ofHex(HexFormat.of().formatHex(decoded(line.group(1)))))
-                : Optional.empty();
+        if (!line.find()) {
+            return Optional.empty();
+        }
+        String digits = HexFormat.of().formatHex(decoded(line.group(2)));
+        return Optional.of(ConsensusPublicKey.ofHex(line.group(1) + digits));
     }
 
     private static byte[] decoded(String base64) throws FileFormatException {
@@ -188,7 +190,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             byte[] der = new EncryptedPrivateKeyInfo(encryption.identifier(), ciphertext.toByteArray())
                     .getEncoded(ASN1Encoding.DER);
             String head = publicKey
-                    .map(key -> PUBLIC_KEY + PublicKeyText.base64(key) + "\n")
+                    .map(key -> PUBLIC_KEY + key.typePrefix() + PublicKeyText.base64(key) + "\n")
                     .orElse("");
             String body = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der);
             return (head + BEGIN + "\n" + body + "\n" + END + "\n").getBytes(StandardCharsets.US_ASCII);

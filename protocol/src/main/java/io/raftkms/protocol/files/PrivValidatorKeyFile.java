@@ -64,6 +64,8 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
             case SECP256K1 -> "tendermint/" + half + "KeySecp256k1";
             case BLS12_381 -> "cometbft/" + half + "KeyBls12_381";
             case ML_DSA_65 -> "cometbft/" + half + "KeyMlDsa65";
+            case SECP256K1_ETH -> "tendermint/" + half + "KeySecp256k1eth";
+            case SECP256K1_ETH_UNCOMPRESSED -> "cometbft/" + half + "KeySecp256k1eth";
         };
     }
 

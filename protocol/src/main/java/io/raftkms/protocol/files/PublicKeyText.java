@@ -29,7 +29,8 @@ public final class PublicKeyText {
     public static String cosmosJson(ConsensusPublicKey key) {
         String type = switch (key.type()) {
             case ED25519 -> "ed25519";
-            case SECP256K1 -> "secp256k1";
+            case SECP256K1, SECP256K1_ETH_UNCOMPRESSED -> "secp256k1";
+            case SECP256K1_ETH -> "secp256k1eth";
             case BLS12_381 -> "bls12_381";
             case ML_DSA_65 -> "mldsa65";
         };
@@ -46,7 +47,8 @@ public final class PublicKeyText {
         ByteString amino = switch (key.type()) {
             case ED25519 -> AMINO_ED25519;
             case SECP256K1 -> AMINO_SECP256K1;
-            case BLS12_381, ML_DSA_65 -> throw new IllegalArgumentException(key.type() + " keys have no bech32 form");
+            case BLS12_381, ML_DSA_65, SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED ->
+                throw new IllegalArgumentException(key.type() + " keys have no bech32 form");
         };
         return Bech32.ofBytes(prefix, amino.concat(key.bytes())).text();
     }

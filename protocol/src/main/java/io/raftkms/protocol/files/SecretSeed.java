@@ -63,7 +63,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
     static int length(KeyType type) {
         return switch (type) {
             case ED25519 -> BYTES;
-            case SECP256K1 -> Secp256k1.SECRET_BYTES;
+            case SECP256K1, SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> Secp256k1.SECRET_BYTES;
             case BLS12_381 -> Bls12381.SECRET_BYTES;
             case ML_DSA_65 -> MlDsa65.SECRET_BYTES;
         };
@@ -123,7 +123,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
     private static Optional<ConsensusPublicKey> publicKey(KeyType type, byte[] secret) {
         return switch (type) {
             case ED25519 -> Optional.of(ed25519(secret));
-            case SECP256K1 -> Secp256k1.publicKey(secret);
+            case SECP256K1, SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> Secp256k1.publicKey(type, secret);
             case BLS12_381 -> Bls12381.publicKey(secret);
             case ML_DSA_65 -> MlDsa65.publicKey(secret);
         };

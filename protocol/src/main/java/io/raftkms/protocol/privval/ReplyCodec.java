@@ -1,6 +1,7 @@
 package io.raftkms.protocol.privval;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnknownFieldSet;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.Envelope.WireFields;
@@ -36,8 +37,12 @@ public final class ReplyCodec {
         switch (key.type()) {
             case ED25519 -> original.setEd25519(key.bytes());
             case SECP256K1 -> original.setSecp256K1(key.bytes());
-            case BLS12_381 -> original.setBls12381(key.bytes());
+            case BLS12_381, SECP256K1_ETH_UNCOMPRESSED -> original.setBls12381(key.bytes());
             case ML_DSA_65 -> original.setMldsa65(key.bytes());
+            case SECP256K1_ETH ->
+                original.setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(5, UnknownFieldSet.Field.newBuilder().addLengthDelimited(key.bytes()).build())
+                        .build());
         }
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getPubKeyResponseBuilder()
@@ -136,7 +141,9 @@ public final class ReplyCodec {
         Optional<ConsensusPublicKey> key = switch (original.getSumCase()) {
             case ED25519 -> key(KeyType.ED25519, original.getEd25519());
             case SECP256K1 -> key(KeyType.SECP256K1, original.getSecp256K1());
-            case BLS12381 -> key(KeyType.BLS12_381, original.getBls12381());
+            case BLS12381 ->
+                key(KeyType.BLS12_381, original.getBls12381())
+                        .or(() -> key(KeyType.SECP256K1_ETH_UNCOMPRESSED, original.getBls12381()));
             case MLDSA65 -> key(KeyType.ML_DSA_65, original.getMldsa65());
             case SUM_NOT_SET -> Optional.empty();
         };

@@ -44,8 +44,8 @@ class KeyFilesTest {
                 "/pub_key|value|AAAA|CONTRADICTION|another key",
                 "/pub_key|type|tendermint/PubKeySecp256k1|CONTRADICTION|another type",
                 "|address|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7E|CONTRADICTION|286B1F1DFDCDA19199D82B3FF82A99CCA39DAF7F",
-                "/priv_key|type|cometbft/PrivKeySecp256k1eth|UNSUPPORTED_KEY|cometbft/PrivKeySecp256k1eth",
-                "/priv_key|type|tendermint/PrivKeySecp256k1eth|UNSUPPORTED_KEY|tendermint/PrivKeySecp256k1eth",
+                "/priv_key|type|cometbft/PrivKeyBn254|UNSUPPORTED_KEY|cometbft/PrivKeyBn254",
+                "/priv_key|type|tendermint/PrivKeySr25519|UNSUPPORTED_KEY|tendermint/PrivKeySr25519",
             })
     void namesWhatIsWrong(String object, String field, String value, FileProblem problem, String text)
             throws Exception {

@@ -3,6 +3,7 @@ package io.raftkms.signer.simulator;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestCodec;
@@ -282,6 +283,8 @@ final class RequestLog {
                                     message.length);
                 case SECP256K1 ->
                     signature.size() == SIGNATURE_BYTES && secp256k1(key.bytes(), Sha256.of(message), signature);
+                case SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED ->
+                    SignatureVerifier.of(key).verifies(bytes, signature);
                 case BLS12_381 -> verifies(new BLSSigner(), blsKey(key.bytes()), message, signature);
                 case ML_DSA_65 ->
                     verifies(

@@ -63,7 +63,8 @@ public final class SoftsignConsensusKey implements ConsensusKey {
             return ByteString.copyFrom(
                     switch (publicKey.type()) {
                         case ED25519 -> ed25519(secret, message);
-                        case SECP256K1 -> Secp256k1.sign(secret, message);
+                        case SECP256K1, SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED ->
+                            Secp256k1.sign(publicKey, secret, message);
                         case BLS12_381 -> Bls12381.sign(secret, message);
                         case ML_DSA_65 -> MlDsa65.sign(secret, message);
                     });
