@@ -1,9 +1,11 @@
 package io.raftkms.signer.config;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Place;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.config.ValueTypes.HttpAddress;
 import io.raftkms.signer.config.ValueTypes.ValueType;
@@ -19,16 +21,21 @@ import java.util.stream.Stream;
  * @param id the chain id, as in the sign bytes
  * @param sharedKey whether several validator nodes may ask for signatures of one key
  * @param commits how its commits are read; empty if they are not
- * @param rawBytes whether Celestia's raw bytes are signed
+ * @param namedNetwork the setting {@code network}; empty if the chain has none
  * @param guessVotes whether votes are reserved before the node asks for them
+ * @param namedPrefix the setting {@code address_prefix}
  */
 public record ChainSettings(
         String id,
         KeyFormat keyFormat,
         boolean sharedKey,
         Optional<CommitSettings> commits,
-        boolean rawBytes,
-        boolean guessVotes) {
+        Optional<Network> namedNetwork,
+        boolean guessVotes,
+        Optional<String> namedPrefix) {
+    /** tmkms refuses keys that it does not know, so its file cannot have the setting {@code network}. */
+    private static final String FILE_OF_TMKMS = "tmkms.toml";
+
     static final ValueType<String> CHAIN_ID = ValueTypes.matching(
                     "1-50 letters, digits, hyphens, underscores and dots", "[A-Za-z0-9_.-]{1,50}")
             .reporting(Placeholder::reportInName);
@@ -48,12 +55,27 @@ public record ChainSettings(
             false,
             "Must be `true` if several `[[validator]]` of this chain share one key: a second node for a validator can"
                     + " be intended, or be a forgotten one. The cluster gives all of them the same signature.");
-    static final Key<Boolean> RAW_BYTES = Key.optional(
+    static final Key<Network> NETWORK = Key.unset(
+            "network",
+            ValueTypes.text(200)
+                    .then(
+                            "one of `" + String.join("`, `", NetworkSetting.names()) + "`",
+                            ChainSettings::readNetwork,
+                            network -> ValueTypes.quoted(network.name())),
+            "upstream CometBFT",
+            "The fork of CometBFT that the chain's nodes run; docs/networks.md says which networks need it. Set it on all"
+                    + " members. In a file named `tmkms.toml`, a known chain id sets it.");
+    static final Key<Boolean> RAW_BYTES = Key.unset(
             "raw_bytes",
             ValueTypes.bool(),
-            false,
-            "For Celestia only, whose nodes need it from v10 on: also sign their compact blocks, payment promises and"
-                    + " TLS identities. Set it on all members. docs/keys.md says what is checked.");
+            "as `network` says",
+            "The older form of `network`: `true` means `" + NetworkSetting.line(Network.ofRawBytes()) + "`.");
+    static final Key<String> ADDRESS_PREFIX = Key.unset(
+            "address_prefix",
+            ValueTypes.matching(AddressPrefix.FORM, AddressPrefix.PATTERN),
+            "from `key_format` or a known chain id",
+            "The bech32 prefix of the chain's consensus addresses. The status then also shows the validator's address as"
+                    + " explorers do.");
     static final Key<Boolean> GUESS_VOTES = Key.optional(
             "guess_votes",
             ValueTypes.bool(),
@@ -104,7 +126,9 @@ public record ChainSettings(
                     ID,
                     KEY_FORMAT,
                     SHARED_KEY,
+                    NETWORK,
                     RAW_BYTES,
+                    ADDRESS_PREFIX,
                     GUESS_VOTES,
                     RPC,
                     STOP_ON_FOREIGN_SIGNATURE,
@@ -123,6 +147,34 @@ public record ChainSettings(
         this(id, keyFormat, sharedKey, commits, false, false);
     }
 
+    /** A chain with {@code raw_bytes} in place of {@code network}. */
+    public ChainSettings(
+            String id,
+            KeyFormat keyFormat,
+            boolean sharedKey,
+            Optional<CommitSettings> commits,
+            boolean rawBytes,
+            boolean guessVotes) {
+        this(
+                id,
+                keyFormat,
+                sharedKey,
+                commits,
+                NetworkSetting.of(Optional.empty(), Optional.of(rawBytes)),
+                guessVotes,
+                Optional.empty());
+    }
+
+    /** How the chain's nodes are served. */
+    public Network network() {
+        return namedNetwork.orElseGet(Network::stock);
+    }
+
+    /** The bech32 prefix of the chain's consensus addresses; empty if it is unknown. */
+    public Optional<String> addressPrefix() {
+        return namedPrefix.or(() -> AddressPrefix.of(keyFormat)).or(() -> AddressPrefix.ofChainId(id));
+    }
+
     static Optional<ChainSettings> read(Section section) {
         boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
         if (stops && !section.has(RPC)) {
@@ -138,13 +190,52 @@ public record ChainSettings(
                             named.orElseGet(() -> Path.of(chain + "_priv_validator_state.json")),
                             named.isPresent()));
         });
+        Optional<Network> network = namedNetwork(section).or(() -> impliedNetwork(section));
         return section.ifSound(() -> new ChainSettings(
                 section.value(ID),
                 section.value(KEY_FORMAT),
                 section.value(SHARED_KEY),
                 section.read(RPC).map(addresses -> new CommitSettings(addresses, stops)),
-                section.value(RAW_BYTES),
-                section.value(GUESS_VOTES)));
+                network,
+                section.value(GUESS_VOTES),
+                section.read(ADDRESS_PREFIX)));
+    }
+
+    /** What {@code network} and {@code raw_bytes} of a table say. */
+    static Optional<Network> namedNetwork(Section section) {
+        try {
+            return NetworkSetting.of(section.read(NETWORK), section.read(RAW_BYTES));
+        } catch (IllegalArgumentException e) {
+            section.problem(RAW_BYTES, MessageCode.CONFIGURATION_CONFLICT, e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** For a table that names no network: the chain id sets it in the file of tmkms, and causes a warning in any other. */
+    private static Optional<Network> impliedNetwork(Section section) {
+        Optional<Network> known = section.read(ID).flatMap(Network::ofChainId).filter(Network::needsSetting);
+        if (known.isEmpty() || section.has(NETWORK) || section.read(IN_CLUSTER).orElse(false)) {
+            return Optional.empty();
+        }
+        String chain = section.value(ID) + " is a chain of " + known.get().title();
+        String line = NetworkSetting.line(known.get());
+        if (section.reading().file().endsWith(FILE_OF_TMKMS) && !section.has(RAW_BYTES)) {
+            section.notice(ID, chain + ", so it has " + line);
+            return known;
+        }
+        section.probableMistake(
+                ID,
+                chain + ", which needs " + line + " in this table; if it runs upstream CometBFT, set "
+                        + NetworkSetting.line(Network.stock()));
+        return Optional.empty();
+    }
+
+    private static Optional<Network> readNetwork(String name, Place place) {
+        try {
+            return Optional.of(NetworkSetting.named(name));
+        } catch (IllegalArgumentException e) {
+            return place.refuse(MessageCode.CONFIGURATION_BAD_VALUE, e.getMessage() + ValueTypes.pasted(name));
+        }
     }
 
     /**

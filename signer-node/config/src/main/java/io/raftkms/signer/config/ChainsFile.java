@@ -1,5 +1,6 @@
 package io.raftkms.signer.config;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
@@ -22,7 +23,7 @@ public final class ChainsFile {
 
     private static final Key<String> PUBLIC_KEY = Key.required(
             "public_key",
-            ValueTypes.matching("hexadecimal digits", "(?:[0-9A-Fa-f]{2}){1,4000}+"),
+            ValueTypes.matching("hexadecimal digits", "(?:[a-z0-9_]{1,32}:)?(?:[0-9A-Fa-f]{2}){1,4000}+"),
             "The consensus key.");
     private static final Key<Integer> THRESHOLD =
             Key.unset("threshold", ValueTypes.integer(2, 255), "a whole key", "How many shares sign together.");
@@ -43,7 +44,9 @@ public final class ChainsFile {
                     RPC,
                     ValidatorSettings.MAX_HEIGHT,
                     ChainSettings.SHARED_KEY,
+                    ChainSettings.NETWORK,
                     ChainSettings.RAW_BYTES,
+                    ChainSettings.ADDRESS_PREFIX,
                     ChainSettings.GUESS_VOTES,
                     ChainSettings.STOP_ON_FOREIGN_SIGNATURE));
     private static final Key<List<Entry<Chain>>> CHAIN =
@@ -67,7 +70,8 @@ public final class ChainsFile {
             List<String> rpc,
             Optional<Long> maxHeight,
             boolean sharedKey,
-            boolean rawBytes,
+            Optional<Network> network,
+            Optional<String> addressPrefix,
             boolean guessVotes,
             boolean stopOnForeignSignature) {}
 
@@ -100,6 +104,7 @@ public final class ChainsFile {
     }
 
     private static Optional<Chain> chain(Section section) {
+        Optional<Network> network = ChainSettings.namedNetwork(section);
         return section.ifSound(() -> new Chain(
                 section.spot(ChainSettings.ID),
                 section.value(ChainSettings.ID),
@@ -110,7 +115,8 @@ public final class ChainsFile {
                 section.read(RPC).orElse(List.of()),
                 section.read(ValidatorSettings.MAX_HEIGHT),
                 section.value(ChainSettings.SHARED_KEY),
-                section.value(ChainSettings.RAW_BYTES),
+                network,
+                section.read(ChainSettings.ADDRESS_PREFIX),
                 section.value(ChainSettings.GUESS_VOTES),
                 section.value(ChainSettings.STOP_ON_FOREIGN_SIGNATURE)));
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.config;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ClusterSettings.ClusterMemberTable;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.KeySettings.Providers;
@@ -115,7 +116,12 @@ public final class ConfigurationListing {
         if (key.equals(ClusterSettings.PROFILE) && section.has(ClusterSettings.TIMEOUT_MIN)) {
             return;
         }
-        if (key.byDefault().isPresent()) {
+        Optional<Network> implied = key.equals(ChainSettings.NETWORK)
+                ? configuration.chain(section.value(ChainSettings.ID)).flatMap(ChainSettings::namedNetwork)
+                : Optional.empty();
+        if (implied.isPresent()) {
+            line(NetworkSetting.line(implied.get()), section.has(ChainSettings.RAW_BYTES) ? "raw_bytes" : "the chain id");
+        } else if (key.byDefault().isPresent()) {
             boolean isFile = key.byDefault().get() instanceof Path;
             line(
                     key.name() + " = "

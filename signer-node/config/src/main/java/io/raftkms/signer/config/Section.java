@@ -110,6 +110,10 @@ final class Section {
         reading.notice(spot(key), text);
     }
 
+    void probableMistake(Key<?> key, String text) {
+        place(key).probableMistake(text);
+    }
+
     /** Builds the result unless a key of this table has a problem. */
     <T> Optional<T> ifSound(Supplier<T> result) {
         table.keys().forEach(this::read);

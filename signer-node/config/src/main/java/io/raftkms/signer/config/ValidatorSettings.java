@@ -59,7 +59,7 @@ public record ValidatorSettings(
     static final Key<Integer> TIMEOUT =
             Key.unused("timeout", ValueTypes.integer(0, 65_535), "Timeouts follow the node's own limits.");
     static final Key<String> PROTOCOL_VERSION =
-            Key.unused("protocol_version", ValueTypes.text(32), "Every dialect is understood without a setting.");
+            Key.unused("protocol_version", ValueTypes.text(32), "The version of CometBFT is recognized. Some forks need `network` in `[[chain]]`.");
 
     static final Table TABLE = new Table(
             "[[validator]]",
@@ -117,19 +117,19 @@ public record ValidatorSettings(
      *
      * @throws KeyFaultException if its identity key cannot be read
      */
-    public LinkSettings link(IdentityKeyFile identities, LinkMode mode, boolean rawBytes) throws KeyFaultException {
+    public LinkSettings link(IdentityKeyFile identities, LinkMode mode, Network network) throws KeyFaultException {
         Optional<IdentityKey> identity = Optional.empty();
         if (address instanceof ValidatorAddress.Tcp) {
             try (SecretSeed seed = address.isNoise() ? identities.readShared(secretKey) : identities.read(secretKey)) {
                 identity = Optional.of(IdentityKey.fromSeed(seed.copy()));
             }
         }
-        return link(identity, mode, rawBytes);
+        return link(identity, mode, network);
     }
 
     /** The link to this node, with an identity key that was read before; a unix socket needs none. */
-    public LinkSettings link(Optional<IdentityKey> identity, LinkMode mode, boolean rawBytes) {
-        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, rawBytes ? Network.ofRawBytes() : Network.stock());
+    public LinkSettings link(Optional<IdentityKey> identity, LinkMode mode, Network network) {
+        return new LinkSettings(address.toString(), address, chainId, maxHeight, identity, mode, network);
     }
 
     /** Why {@link ValidatorAddress#parse} does not accept a text as an address; this ends a sentence about the text. */

@@ -1,5 +1,6 @@
 package io.raftkms.signer.config;
 
+import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -170,8 +171,8 @@ class ConfigurationFileTest {
                 id = "other"
                 """);
 
-        assertThat(configuration.chain("celestia").orElseThrow().rawBytes()).isTrue();
-        assertThat(configuration.chain("other").orElseThrow().rawBytes()).isFalse();
+        assertThat(configuration.chain("celestia").orElseThrow().network()).isEqualTo(Network.ofRawBytes());
+        assertThat(configuration.chain("other").orElseThrow().namedNetwork()).isEmpty();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -201,10 +202,15 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         GivenKey given = key.isGiven() ? key.read(environment) : chain.key().get();
         opened.add(given);
         ChainDefinition wanted;
+        NetworkChoice network = NetworkChoice.NONE;
         try {
-            wanted = exists
-                    ? repeated(before, given, known)
-                    : settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
+            if (exists) {
+                wanted = repeated(before, given, known);
+            } else {
+                wanted = settings.applyTo(start(chain, given), known.defaultPorts(chain.id()));
+                network = settings.chooseNetwork(wanted);
+                wanted = new ChainDraft(wanted).network(network.network()).definition();
+            }
         } catch (IllegalArgumentException e) {
             if (from == null) {
                 throw usage(e.getMessage());
@@ -212,7 +218,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             throw new CommandException(MessageCode.DEFINITION_REFUSED, e.getMessage(), e);
         }
         known.plan(wanted);
-        return new Step(before, added(chain, wanted, exists, known), given);
+        return new Step(before, added(chain, wanted, network, exists, known), given);
     }
 
     /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */
@@ -253,8 +259,9 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         return draft.definition();
     }
 
-    private Added added(IncomingChain chain, ChainDefinition wanted, boolean already, KnownChains known) {
+    private Added added(IncomingChain chain, ChainDefinition wanted, NetworkChoice network, boolean already, KnownChains known) {
         List<String> notes = new ArrayList<>(chain.notes());
+        notes.addAll(network.notes());
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
             notes.add("The chain has no node yet. Before the take-over, name its node with --validator or --relay of: "

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Environment;
@@ -228,8 +229,11 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             other.obstacle().ifPresent(why -> {
                 throw staysInFile("on member " + member.name() + ", " + why);
             });
-            List<String> difference =
-                    ChainText.difference(wanted, other.definition(wanted.publicKey(), wanted.threshold()));
+            // How a member shows addresses changes no signature.
+            ChainDefinition there = new ChainDraft(other.definition(wanted.publicKey(), wanted.threshold()))
+                    .addressPrefix(wanted.addressPrefix())
+                    .definition();
+            List<String> difference = ChainText.difference(wanted, there);
             if (!difference.isEmpty()) {
                 throw staysInFile("member " + member.name() + " has other settings (- here, + there): "
                         + String.join("; ", difference));

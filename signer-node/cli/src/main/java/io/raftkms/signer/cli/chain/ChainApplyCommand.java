@@ -216,7 +216,8 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                 .rpc(chain.rpc())
                 .maxHeight(chain.maxHeight().orElse(null))
                 .sharedKey(chain.sharedKey())
-                .rawBytes(chain.rawBytes())
+                .network(chain.network())
+                .addressPrefix(chain.addressPrefix().orElse(null))
                 .guessVotes(chain.guessVotes())
                 .stopOnForeignSignature(chain.stopOnForeignSignature())
                 .definition();

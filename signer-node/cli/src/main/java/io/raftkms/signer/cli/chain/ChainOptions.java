@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -75,7 +78,23 @@ final class ChainOptions {
             description = "Let several nodes ask with the one key. Naming several nodes implies this.")
     private Boolean sharedKey;
 
-    @Option(names = "--raw-bytes", negatable = true, description = "Also sign the raw bytes of Celestia.")
+    @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
+    private String network;
+
+    @Option(names = "--no-network", description = "Remove the chain's network setting.")
+    private boolean noNetwork;
+
+    @Option(
+            names = "--address-prefix",
+            paramLabel = "PREFIX",
+            description = "Also show the validator's address as explorers do, with this bech32 prefix, such as"
+                    + " cosmosvalcons.")
+    private String addressPrefix;
+
+    @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")
+    private boolean noAddressPrefix;
+
+    @Option(names = "--raw-bytes", negatable = true, description = "The older form of --network celestia.")
     private Boolean rawBytes;
 
     @Option(
@@ -100,6 +119,9 @@ final class ChainOptions {
         command.require(validators == null || !noValidator, "give either --validator or --no-validator");
         command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
+        command.require(
+                !noNetwork || (network == null && !Boolean.TRUE.equals(rawBytes)), "give either a network or --no-network");
+        command.require(addressPrefix == null || !noAddressPrefix, "give either --address-prefix or --no-address-prefix");
     }
 
     boolean isAnyGiven() {
@@ -108,6 +130,8 @@ final class ChainOptions {
                 || noValidator
                 || noRpc
                 || noMaxHeight
+                || noNetwork
+                || noAddressPrefix
                 || Stream.of(
                                 relays,
                                 relayRpc,
@@ -115,6 +139,8 @@ final class ChainOptions {
                                 rpc,
                                 maxHeight,
                                 sharedKey,
+                                network,
+                                addressPrefix,
                                 rawBytes,
                                 guessVotes,
                                 stopOnForeignSignature)
@@ -171,12 +197,42 @@ final class ChainOptions {
                 .rpc(rpc == null && !noRpc ? chain.rpc() : orEmpty(rpc))
                 .maxHeight(maxHeight == null && !noMaxHeight ? chain.maxHeight() : maxHeight)
                 .sharedKey(shared)
-                .rawBytes(Objects.requireNonNullElse(rawBytes, chain.rawBytes()))
+                .network(networkOf(chain))
+                .addressPrefix(addressPrefix == null && !noAddressPrefix ? chain.addressPrefix() : addressPrefix)
                 .guessVotes(Objects.requireNonNullElse(guessVotes, chain.guessVotes()))
                 .stopOnForeignSignature(
                         Objects.requireNonNullElse(stopOnForeignSignature, chain.stopOnForeignSignature()))
                 .removed(false)
                 .definition();
+    }
+
+    /**
+     * The network of a chain that is being added. The options of {@code chain add} have been applied to it.
+     *
+     * @throws IllegalArgumentException with a sentence for operators
+     */
+    NetworkChoice chooseNetwork(ChainDefinition chain) {
+        NetworkChoice choice = NetworkChoice.of(
+                chain.namedNetwork(), chain.id(), Optional.of(chain.key().publicKey()));
+        return chain.namedNetwork().isEmpty() && removes(choice.network()) ? NetworkChoice.NONE : choice;
+    }
+
+    private Optional<Network> networkOf(ChainDefinition chain) {
+        Optional<Network> named = NetworkChoice.option(network);
+        Optional<Network> given;
+        try {
+            given = NetworkSetting.of(named, Optional.ofNullable(rawBytes));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    (rawBytes ? "--raw-bytes" : "--no-raw-bytes") + " contradicts --network " + network + "; leave it out", e);
+        }
+        // Refuses a network in which the chain's key cannot work.
+        given.ifPresent(one -> NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
+        return given.or(() -> removes(chain.namedNetwork()) ? Optional.empty() : chain.namedNetwork());
+    }
+
+    private boolean removes(Optional<Network> present) {
+        return noNetwork || (Boolean.FALSE.equals(rawBytes) && present.equals(Optional.of(Network.ofRawBytes())));
     }
 
     /** The options of {@code chain set} that turn one definition into the other, each with a space before it. */
@@ -191,7 +247,14 @@ final class ChainOptions {
                         Stream.ofNullable(to.maxHeight()).toList());
         return options
                 + flag("shared-key", from.sharedKey(), to.sharedKey())
-                + flag("raw-bytes", from.rawBytes(), to.rawBytes())
+                + listOption(
+                        "network",
+                        from.namedNetwork().map(Network::name).stream().toList(),
+                        to.namedNetwork().map(Network::name).stream().toList())
+                + listOption(
+                        "address-prefix",
+                        Stream.ofNullable(from.addressPrefix()).toList(),
+                        Stream.ofNullable(to.addressPrefix()).toList())
                 + flag("guess-votes", from.guessVotes(), to.guessVotes())
                 + flag("stop-on-foreign-signature", from.stopOnForeignSignature(), to.stopOnForeignSignature());
     }

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.config.Configuration;
@@ -36,7 +37,10 @@ final class ChainText {
             lines.add("max_height = " + quoted(chain.maxHeight().toString()));
         }
         addFlag(lines, "shared_key", chain.sharedKey());
-        addFlag(lines, "raw_bytes", chain.rawBytes());
+        chain.namedNetwork().map(NetworkSetting::line).ifPresent(lines::add);
+        if (chain.addressPrefix() != null) {
+            lines.add("address_prefix = " + quoted(chain.addressPrefix()));
+        }
         addFlag(lines, "guess_votes", chain.guessVotes());
         addFlag(lines, "stop_on_foreign_signature", chain.stopOnForeignSignature());
         return lines;

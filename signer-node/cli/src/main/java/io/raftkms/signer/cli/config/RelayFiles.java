@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.config;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -92,7 +93,7 @@ public record RelayFiles(
                 .forEach(node -> {
                     RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
                     try {
-                        node.link(identityKeys, LinkMode.ALL, true).identity().ifPresent(IdentityKey::destroy);
+                        node.link(identityKeys, LinkMode.ALL, Network.stock()).identity().ifPresent(IdentityKey::destroy);
                     } catch (KeyFaultException e) {
                         faults.add(e.failure());
                     }

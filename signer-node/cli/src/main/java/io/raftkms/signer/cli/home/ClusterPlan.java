@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param validators addresses of the validator nodes, in the form of the configuration
  * @param allowEven whether the number of members may be even
  * @param relay name of the relay that dials the validator nodes; empty if the members dial them
+ * @param network that of the chain
  */
 public record ClusterPlan(
         String clusterId,
@@ -26,7 +27,8 @@ public record ClusterPlan(
         boolean allowEven,
         Duration caValidity,
         Duration memberValidity,
-        Optional<String> relay) {
+        Optional<String> relay,
+        NetworkChoice network) {
     /** A cluster whose members dial the validator nodes. */
     public ClusterPlan(
             String clusterId,
@@ -36,12 +38,17 @@ public record ClusterPlan(
             boolean allowEven,
             Duration caValidity,
             Duration memberValidity) {
-        this(clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, Optional.empty());
+        this(clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, Optional.empty(), NetworkChoice.NONE);
     }
 
     public ClusterPlan {
         members = List.copyOf(members);
         validators = List.copyOf(validators);
+    }
+
+    public ClusterPlan with(NetworkChoice choice) {
+        return new ClusterPlan(
+                clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, relay, choice);
     }
 
     /** The validator nodes that the members themselves dial. */

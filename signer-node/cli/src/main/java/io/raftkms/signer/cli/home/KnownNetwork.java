@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.home;
 
+import io.raftkms.signer.config.KeyFormat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -16,14 +17,18 @@ public enum KnownNetwork {
     OSMOSIS("osmosis-1", "osmopub", "osmovalconspub"),
     CORE("core-1", "persistencepub", "persistencevalconspub");
 
-    final String chainId;
-    final String accountKeyPrefix;
-    final String consensusKeyPrefix;
+    private final String chainId;
+    private final String accountKeyPrefix;
+    private final String consensusKeyPrefix;
 
     KnownNetwork(String chainId, String accountKeyPrefix, String consensusKeyPrefix) {
         this.chainId = chainId;
         this.accountKeyPrefix = accountKeyPrefix;
         this.consensusKeyPrefix = consensusKeyPrefix;
+    }
+
+    public NewChain chain() {
+        return new NewChain(chainId, new KeyFormat.Bech32(accountKeyPrefix, consensusKeyPrefix), NetworkChoice.NONE);
     }
 
     public String chainId() {

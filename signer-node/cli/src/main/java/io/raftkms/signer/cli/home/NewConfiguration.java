@@ -1,5 +1,9 @@
 package io.raftkms.signer.cli.home;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.config.NetworkSetting;
+import java.util.Iterator;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.protocol.files.SoftsignFormat;
@@ -29,6 +33,7 @@ import java.util.stream.Stream;
  */
 public final class NewConfiguration {
     private static final Pattern HEADER = Pattern.compile("\\s*\\[\\[?\\s*\"?([A-Za-z0-9_-]+).*");
+    private static final Pattern CHAIN_HEADER = Pattern.compile("(?m)^[ \\t]*\\[\\[[ \\t]*\"?chain\"?[ \\t]*]].*");
     private static final Set<String> OF_ONE_HOST = Set.of("cluster", "http", "tls", "admin");
     /**
      * Where the signer before the other member kept its state. That state is outdated, since the other member has
@@ -58,9 +63,7 @@ public final class NewConfiguration {
             appendOfWitness(toml, List.of(cluster.chainId()));
             return toml.toString();
         }
-        toml.append("[[chain]]\n");
-        append(toml, "id", cluster.chainId());
-        toml.append("key_format = { type = \"hex\" }\n");
+        appendChain(toml, new NewChain(cluster.chainId(), new KeyFormat.Hex(), cluster.network()));
         if (cluster.directLinks().size() > 1) {
             toml.append("# The validator nodes below are one validator, with one key.\nshared_key = true\n");
         }
@@ -77,24 +80,33 @@ public final class NewConfiguration {
         return toml.toString();
     }
 
-    /** The file for a cluster of one on some networks; the operator has to fill in the address of the validator node. */
-    static String forSingleMember(String clusterId, MemberPlan self, List<KnownNetwork> networks) {
+    /** The file for a cluster of one; the operator has to fill in the addresses of the validator nodes. */
+    static String forSingleMember(String clusterId, MemberPlan self, List<NewChain> chains) {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, clusterId, List.of(self), self, false);
-        for (int i = 0; i < networks.size(); i++) {
-            KnownNetwork network = networks.get(i);
-            toml.append(i == 0 ? "" : "\n").append("[[chain]]\n");
-            append(toml, "id", network.chainId);
-            toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
-                    .append(network.accountKeyPrefix)
-                    .append("\", consensus_key_prefix = \"")
-                    .append(network.consensusKeyPrefix)
-                    .append("\" }\n");
+        for (int i = 0; i < chains.size(); i++) {
+            NewChain chain = chains.get(i);
+            appendChain(toml.append(i == 0 ? "" : "\n"), chain);
             toml.append("\n# addr: priv_validator_laddr of the validator node, as reached from this machine.");
-            appendValidator(toml, network.chainId, "tcp://127.0.0.1:" + (26658 + 100 * i));
-            appendKey(toml, network.chainId, SoftsignFormat.BASE64);
+            appendValidator(toml, chain.id(), "tcp://127.0.0.1:" + (26658 + 100 * i));
+            appendKey(toml, chain.id(), SoftsignFormat.BASE64);
         }
         return toml.toString();
+    }
+
+    private static void appendChain(StringBuilder toml, NewChain chain) {
+        toml.append("[[chain]]\n");
+        append(toml, "id", chain.id());
+        if (chain.keyFormat() instanceof KeyFormat.Bech32 prefixes) {
+            toml.append("key_format = { type = \"bech32\", account_key_prefix = \"")
+                    .append(prefixes.accountKeyPrefix())
+                    .append("\", consensus_key_prefix = \"")
+                    .append(prefixes.consensusKeyPrefix())
+                    .append("\" }\n");
+        } else {
+            toml.append("key_format = { type = \"hex\" }\n");
+        }
+        chain.network().network().ifPresent(network -> append(toml, "network", network.name()));
     }
 
     private static void appendCluster(
@@ -230,7 +242,19 @@ public final class NewConfiguration {
                 toml.append(line).append('\n');
             }
         }
-        return Derived.of(toml.toString());
+        return withImpliedNetworks(Derived.of(toml.toString()), other);
+    }
+
+    /** In a tmkms.toml a known chain id sets the network. The new file has another name, so it must name the network. */
+    private static Derived withImpliedNetworks(Derived copy, Configuration other) throws IOException {
+        Iterator<ChainSettings> chains = copy.configuration().chains().iterator();
+        return Derived.of(CHAIN_HEADER.matcher(copy.text()).replaceAll(header -> {
+            Optional<Network> implied = Optional.ofNullable(chains.hasNext() ? chains.next() : null)
+                    .filter(chain -> chain.namedNetwork().isEmpty())
+                    .flatMap(chain -> other.chain(chain.id()))
+                    .flatMap(ChainSettings::namedNetwork);
+            return "$0" + implied.map(network -> "\n" + NetworkSetting.line(network)).orElse("");
+        }));
     }
 
     /**

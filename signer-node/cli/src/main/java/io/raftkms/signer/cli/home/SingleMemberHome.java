@@ -37,8 +37,8 @@ public final class SingleMemberHome {
      * example if that is too long for a socket.
      */
     public static ConfigurationReading configuration(
-            Path home, String clusterId, MemberId id, List<KnownNetwork> networks) {
-        String text = NewConfiguration.forSingleMember(clusterId, plan(id), networks);
+            Path home, String clusterId, MemberId id, List<NewChain> chains) {
+        String text = NewConfiguration.forSingleMember(clusterId, plan(id), chains);
         return ConfigurationFile.parse(text, home.resolve(HomeLayout.CONFIGURATION));
     }
 
@@ -47,7 +47,7 @@ public final class SingleMemberHome {
     }
 
     /** Writes a complete new home. Files that exist already are kept. */
-    public List<Path> writeNew(Path home, String clusterId, MemberId id, List<KnownNetwork> networks)
+    public List<Path> writeNew(Path home, String clusterId, MemberId id, List<NewChain> chains)
             throws IOException {
         List<Path> written = new ArrayList<>();
         NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));
@@ -57,7 +57,7 @@ public final class SingleMemberHome {
             written.add(connectionKey);
         }
         Path configuration = home.resolve(HomeLayout.CONFIGURATION);
-        NewFiles.writeReadable(configuration, NewConfiguration.forSingleMember(clusterId, plan(id), networks));
+        NewFiles.writeReadable(configuration, NewConfiguration.forSingleMember(clusterId, plan(id), chains));
         written.add(configuration);
         written.addAll(addMembership(home, clusterId, id));
         return written;

@@ -1,5 +1,9 @@
 package io.raftkms.signer.cli.init;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.cli.home.NewChain;
+import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
@@ -67,6 +71,12 @@ public final class InitCommand extends BaseCommand {
             description = "For a new home, comma separated: cosmoshub (default), irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
+    @Option(names = "--chain-id", paramLabel = "ID", description = "For a new home: a chain that -n does not know.")
+    private String chainId;
+
+    @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
+    private String network;
+
     @Parameters(paramLabel = "HOME", description = "The home's directory.")
     private Path given;
 
@@ -94,7 +104,7 @@ public final class InitCommand extends BaseCommand {
 
     @Override
     public Integer call() {
-        List<KnownNetwork> networks = networks();
+        List<NewChain> chains = chains();
         Path home = environment.path(given);
         Path identity = home.resolve(HomeLayout.DATA).resolve("identity.json");
         if (Files.exists(identity)) {
@@ -104,6 +114,8 @@ public final class InitCommand extends BaseCommand {
         Optional<Configuration> existing =
                 ConfigurationLocation.inHome(home).map(file -> ConfigurationOption.read(environment, file));
         existing.ifPresent(InitCommand::requireNoCluster);
+        existing.ifPresent(kept -> require(
+                chainId == null, "--chain-id and --network are for a new home; edit " + kept.file() + " instead"));
         List.of(HomeLayout.CA, HomeLayout.CERTIFICATE, HomeLayout.CERTIFICATE_KEY)
                 .forEach(file -> requireNeverAMember(home.resolve(file)));
         byte[] suffix = new byte[4];
@@ -112,10 +124,10 @@ public final class InitCommand extends BaseCommand {
         MemberId id = MemberPlans.newId(MEMBER_NAME, environment.random());
         Configuration configuration = existing.orElseGet(() -> ConfigurationOption.valid(
                         home.resolve(HomeLayout.CONFIGURATION),
-                        SingleMemberHome.configuration(home, clusterId, id, networks))
+                        SingleMemberHome.configuration(home, clusterId, id, chains))
                 .configuration());
         requireOwnIdentities(configuration);
-        List<Path> written = write(home, clusterId, id, networks, existing.isPresent());
+        List<Path> written = write(home, clusterId, id, chains, existing.isPresent());
         Path file = existing.map(Configuration::file).orElse(home.resolve(HomeLayout.CONFIGURATION));
         Result made = new Result(
                 home.toString(),
@@ -129,19 +141,37 @@ public final class InitCommand extends BaseCommand {
                         .toList(),
                 NoiseIdentities.admissions(configuration));
         boolean signed = hasSigned(home);
-        result.print(made, out -> print(made, existing.isEmpty(), signed, out));
+        result.print(made, out -> {
+            chains.forEach(chain -> chain.network().notes().forEach(out::println));
+            print(made, existing.isEmpty(), signed, out);
+        });
         return ExitCode.OK.code();
     }
 
-    private List<KnownNetwork> networks() {
+    private List<NewChain> chains() {
+        if (chainId != null) {
+            require(networkNames.isEmpty(), "give either -n or --chain-id");
+            NewClusterCommand.requireChainId(this, chainId);
+            try {
+                return List.of(new NewChain(
+                        chainId,
+                        new KeyFormat.Hex(),
+                        NetworkChoice.of(NetworkChoice.option(network), chainId, Optional.empty())));
+            } catch (IllegalArgumentException e) {
+                throw usage(e.getMessage());
+            }
+        }
+        require(network == null, "--network needs --chain-id");
         if (networkNames.isEmpty()) {
-            return List.of(KnownNetwork.COSMOSHUB);
+            return List.of(KnownNetwork.COSMOSHUB.chain());
         }
         return networkNames.stream()
                 .map(name -> KnownNetwork.named(name)
                         .orElseThrow(() -> usage("-n: no network " + name + "; there are "
-                                + String.join(", ", KnownNetwork.names()) + Text.meant(name, KnownNetwork.names()))))
+                                + String.join(", ", KnownNetwork.names()) + Text.meant(name, KnownNetwork.names())
+                                + (Network.named(name).isPresent() ? "; for any other chain, give --chain-id" : ""))))
                 .distinct()
+                .map(KnownNetwork::chain)
                 .toList();
     }
 
@@ -178,12 +208,12 @@ public final class InitCommand extends BaseCommand {
     }
 
     private List<Path> write(
-            Path home, String clusterId, MemberId id, List<KnownNetwork> networks, boolean configured) {
+            Path home, String clusterId, MemberId id, List<NewChain> chains, boolean configured) {
         SingleMemberHome writer = new SingleMemberHome(environment.clock(), environment.random());
         try {
             return configured
                     ? writer.addMembership(home, clusterId, id)
-                    : writer.writeNew(home, clusterId, id, networks);
+                    : writer.writeNew(home, clusterId, id, chains);
         } catch (FileAlreadyExistsException e) {
             throw new CommandException(MessageCode.FILE_EXISTS, e.getMessage() + " already exists.", e);
         } catch (IOException e) {

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.init;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -51,6 +53,9 @@ public abstract class NewClusterCommand extends BaseCommand {
             description =
                     "The chain to sign on. Leave it out of `cluster init` to add all chains later with `chain add`.")
     private String chainId;
+
+    @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
+    private String network;
 
     @Option(
             names = "--member",
@@ -126,6 +131,7 @@ public abstract class NewClusterCommand extends BaseCommand {
             require(
                     validators.isEmpty() && relay == null && key == null && !threshold.isGiven(),
                     "--validator, --relay, --key and --threshold need --chain-id");
+            require(network == null, "--network needs --chain-id");
         } else {
             requireChainId(this, chainId);
             require(!validators.isEmpty(), "Missing required option: '--validator=ADDRESS'");
@@ -159,9 +165,20 @@ public abstract class NewClusterCommand extends BaseCommand {
                 allowEven && members.size() % 2 == 0,
                 Duration.ofDays(caDays),
                 Duration.ofDays(certificateDays),
-                Optional.ofNullable(relay));
+                Optional.ofNullable(relay),
+                network(Optional.empty()));
         threshold.check(this, plan, key != null);
         return plan;
+    }
+
+    private NetworkChoice network(Optional<ConsensusPublicKey> publicKey) {
+        try {
+            return chainId == null
+                    ? NetworkChoice.NONE
+                    : NetworkChoice.of(NetworkChoice.option(network), chainId, publicKey);
+        } catch (IllegalArgumentException e) {
+            throw usage(e.getMessage());
+        }
     }
 
     /** Whether {@code --chain-id} may be left out. */
@@ -222,10 +239,11 @@ public abstract class NewClusterCommand extends BaseCommand {
      *
      * @param origin where the keys come from, if the cluster takes them over from another one
      */
-    public final NewClusterReport write(ClusterPlan plan, Optional<HomeOrigin> origin) {
+    public final NewClusterReport write(ClusterPlan planned, Optional<HomeOrigin> origin) {
         try (SecretSeed seed = key == null ? null : consensusKey(environment.path(key))) {
             ClusterHomes homes = new ClusterHomes(environment.clock(), environment.random());
             Optional<SecretSeed> given = Optional.ofNullable(seed);
+            ClusterPlan plan = planned.with(network(given.map(SecretSeed::publicKey)));
             Optional<SharedKey> shared = threshold.sharedKey(plan, key != null);
             String fingerprint = shared.isPresent()
                     ? homes.writeWithShares(

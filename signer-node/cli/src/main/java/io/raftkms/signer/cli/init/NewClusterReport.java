@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.init;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes;
@@ -23,9 +24,13 @@ import java.util.Optional;
  */
 public record NewClusterReport(
         ClusterPlan plan, Path directory, String fingerprint, boolean keyImported, Optional<SharedKey> shared) {
-    /** What {@code --json} prints. */
+    /**
+     * What {@code --json} prints.
+     *
+     * @param network the chain's setting; null if it has none
+     */
     public record Json(
-            String clusterId, String directory, String caFingerprint, List<Member> members, List<Admission> noise) {}
+            String clusterId, String directory, String caFingerprint, List<Member> members, List<Admission> noise, String network) {}
 
     /** A member of {@link Json}. */
     public record Member(
@@ -57,7 +62,8 @@ public record NewClusterReport(
                 directory.toString(),
                 fingerprint,
                 members,
-                NoiseIdentities.admissions(plan, directory));
+                NoiseIdentities.admissions(plan, directory),
+                plan.network().network().map(Network::name).orElse(null));
     }
 
     void print(PrintWriter out) {
@@ -77,6 +83,7 @@ public record NewClusterReport(
     public void printHomes(PrintWriter out) {
         out.println("Cluster " + plan.clusterId() + " with "
                 + Text.counted(plan.members().size(), "member") + " is in " + directory + ".");
+        plan.network().notes().forEach(out::println);
         if (plan.members().size() == 1) {
             out.println("One member works, but if it fails, the validator stops. Three or more members tolerate a"
                     + " failure.");

@@ -53,6 +53,18 @@ class InitCommandTest {
     }
 
     @Test
+    void setsTheNetworkThatIsNamedOrThatTheChainIdShows() {
+        CommandRun known = CommandRun.in(directory, "init", "--chain-id", "mocha-4", "known");
+        CommandRun.in(directory, "init", "--chain-id", "own-1", "--network", "Greenfield", "named");
+
+        assertThat(known.out()).contains("mocha-4 is a chain of Celestia, so the chain has network = \"celestia\".");
+        assertThat(directory.resolve("known/raftkms.toml")).content().contains("\nnetwork = \"celestia\"\n");
+        assertThat(directory.resolve("named/raftkms.toml")).content().contains("\nnetwork = \"greenfield\"\n");
+        assertThat(CommandRun.in(directory, "init", "--network", "celestia", "none").err())
+                .contains("--network needs --chain-id");
+    }
+
+    @Test
     void suggestsTheNetworkThatWasMeant() {
         CommandRun run = CommandRun.in(directory, "init", "-n", "osmosys", "home");
 

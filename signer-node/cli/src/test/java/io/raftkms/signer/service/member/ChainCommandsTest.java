@@ -117,14 +117,14 @@ class ChainCommandsTest {
 
         assertThat(refused("chain set two --relay r", 2)).contains("add --no-validator");
         assertThat(refused("chain set twoo --raw-bytes", 22)).contains("did you mean two?");
-        assertThat(works("chain set one --no-raw-bytes --no-rpc --dry-run")).contains("- raw_bytes = true", "- rpc");
+        assertThat(works("chain set one --no-raw-bytes --no-rpc --dry-run")).contains("- network = \"celestia\"", "- rpc");
         String exported = works("chain export");
-        assertThat(exported).contains("relays = [\"r:1\", \"s:1\"]", "shared_key = true", "raw_bytes = true");
+        assertThat(exported).contains("relays = [\"r:1\", \"s:1\"]", "shared_key = true", "network = \"celestia\"");
         assertThat(apply("\uFEFF" + exported.replace("\n", "\r\n")).out()).contains("nothing to change");
 
         works("chain set one --no-raw-bytes --no-rpc --no-relay --guess-votes");
         works("chain set two --no-validator --relay r:1 --no-max-height");
-        assertThat(works("chain export")).doesNotContain("raw_bytes", "rpc", "validators", "max_height", "s:1");
+        assertThat(works("chain export")).doesNotContain("network", "rpc", "validators", "max_height", "s:1");
         assertThat(refused("chain apply chains.toml", 22))
                 .contains("RK-2540", "there is no terminal to ask on, and --yes was not given", "- guess_votes = true");
         assertThat(works("chain apply chains.toml --dry-run")).contains("+ max_height = \"7\"");
@@ -132,7 +132,7 @@ class ChainCommandsTest {
         assertThat(apply(exported).out()).contains("Changed 2 chains.");
         assertThat(works("chain export")).isEqualTo(exported);
 
-        assertThat(apply(exported.replace("raw_bytes", "raw_byte")).err()).contains("chains.toml:9:1: unknown key");
+        assertThat(apply(exported.replace("network", "netwrk")).err()).contains("chains.toml:9:1: unknown key");
         assertThat(apply(exported.replace("r:1", "r")).err()).contains("chains.toml:4:1: one: a relay");
         assertThat(apply(exported.replace("\"7\"", "\"8\"").replace(KEY_1, publicKey()))
                         .err())

@@ -154,7 +154,7 @@ class ChainLoaderTest {
 
         ChainSettings chain = loader.first(file, copy(), stores).chains().get(0);
 
-        assertThat(chain.rawBytes()).isFalse();
+        assertThat(chain.namedNetwork()).isEmpty();
         assertThat(chain.commits().orElseThrow().addresses())
                 .singleElement()
                 .asString()

@@ -126,7 +126,7 @@ class MemberReloadTest {
 
         assertThat(reload().changed())
                 .containsExactly(
-                        "changed link test-chain@" + validators.addresses().get(0), "raw_bytes of chain test-chain");
+                        "changed link test-chain@" + validators.addresses().get(0), "network of chain test-chain");
     }
 
     @Test

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.AddressPrefix;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -25,8 +29,12 @@ import java.util.Set;
  * @param relays the nodes that relays dial
  * @param rpc scheme, host and port of RPC nodes; an address with a path can contain a token, and stays in each member's file
  * @param maxHeight the last height that is signed; null for no limit
+ * @param rawBytes whether the network is {@link Network#ofRawBytes}. That network is always stored in this form, which
+ *     members read that do not know the field {@code network}
  * @param removed whether the chain was removed; its definition stays, so that an older one cannot return
  * @param next the key that replaces {@code publicKey} when the chain does; null unless a rotation is pending
+ * @param network the name of any other network; else null, and absent from the JSON. See {@link #namedNetwork}
+ * @param addressPrefix the bech32 prefix of consensus addresses; else null, and absent from the JSON
  */
 public record ChainDefinition(
         String id,
@@ -41,7 +49,9 @@ public record ChainDefinition(
         boolean guessVotes,
         boolean stopOnForeignSignature,
         boolean removed,
-        NextKey next) {
+        NextKey next,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String network,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String addressPrefix) {
     private static final int MOST_ADDRESSES = 8;
     private static final int LONGEST_ADDRESS = 330;
 
@@ -114,6 +124,55 @@ public record ChainDefinition(
         require(
                 sharedKey || validators.size() + relays.size() <= 1,
                 "several validator nodes with one key need shared_key");
+        Optional<Network> named = networkOf(network, rawBytes);
+        rawBytes = named.equals(Optional.of(Network.ofRawBytes()));
+        network = rawBytes ? null : named.map(Network::name).orElse(null);
+        require(addressPrefix == null || AddressPrefix.isValid(addressPrefix), "an address prefix is " + AddressPrefix.FORM);
+    }
+
+    /** Without {@code network} and {@code addressPrefix}. */
+    public ChainDefinition(
+            String id,
+            String publicKey,
+            Integer threshold,
+            List<String> validators,
+            List<RelayNode> relays,
+            List<String> rpc,
+            Long maxHeight,
+            boolean sharedKey,
+            boolean rawBytes,
+            boolean guessVotes,
+            boolean stopOnForeignSignature,
+            boolean removed,
+            NextKey next) {
+        this(
+                id,
+                publicKey,
+                threshold,
+                validators,
+                relays,
+                rpc,
+                maxHeight,
+                sharedKey,
+                rawBytes,
+                guessVotes,
+                stopOnForeignSignature,
+                removed,
+                next,
+                null,
+                null);
+    }
+
+    /** The setting {@code network}; empty if the chain has none. */
+    public Optional<Network> namedNetwork() {
+        return networkOf(network, rawBytes);
+    }
+
+    /** From the two fields of the JSON, in which {@code raw_bytes} is never absent. */
+    static Optional<Network> networkOf(String network, boolean rawBytes) {
+        return NetworkSetting.of(
+                Optional.ofNullable(network).map(NetworkSetting::named),
+                rawBytes ? Optional.of(true) : Optional.empty());
     }
 
     public KeyId key() {

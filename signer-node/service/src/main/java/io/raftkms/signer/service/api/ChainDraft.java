@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.api;
 
+import io.raftkms.protocol.network.Network;
+import java.util.Optional;
 import io.raftkms.signer.service.api.ChainDefinition.NextKey;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import java.util.List;
@@ -17,7 +19,8 @@ public final class ChainDraft {
     private List<String> rpc = List.of();
     private Long maxHeight;
     private boolean sharedKey;
-    private boolean rawBytes;
+    private Optional<Network> network = Optional.empty();
+    private String addressPrefix;
     private boolean guessVotes;
     private boolean stopOnForeignSignature;
     private boolean removed;
@@ -42,7 +45,8 @@ public final class ChainDraft {
         rpc = origin.rpc();
         maxHeight = origin.maxHeight();
         sharedKey = origin.sharedKey();
-        rawBytes = origin.rawBytes();
+        network = origin.namedNetwork();
+        addressPrefix = origin.addressPrefix();
         guessVotes = origin.guessVotes();
         stopOnForeignSignature = origin.stopOnForeignSignature();
         removed = origin.removed();
@@ -85,8 +89,13 @@ public final class ChainDraft {
         return this;
     }
 
-    public ChainDraft rawBytes(boolean value) {
-        rawBytes = value;
+    public ChainDraft network(Optional<Network> value) {
+        network = value;
+        return this;
+    }
+
+    public ChainDraft addressPrefix(String value) {
+        addressPrefix = value;
         return this;
     }
 
@@ -121,10 +130,12 @@ public final class ChainDraft {
                 rpc,
                 maxHeight,
                 sharedKey,
-                rawBytes,
+                false,
                 guessVotes,
                 stopOnForeignSignature,
                 removed,
-                next);
+                next,
+                network.map(Network::name).orElse(null),
+                addressPrefix);
     }
 }

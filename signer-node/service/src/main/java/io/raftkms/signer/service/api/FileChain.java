@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.api;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -16,6 +18,8 @@ import java.util.Optional;
  * @param validators the nodes on TCP, sorted
  * @param rpc the addresses without a path or a user name
  * @param maxHeights the different values of {@code max_height} of all its nodes, sorted; 0 stands for no limit
+ * @param network the name in the setting; null if there is none, and from older releases
+ * @param addressPrefix null if it is unknown, or follows from the chain id
  */
 public record FileChain(
         String id,
@@ -26,7 +30,9 @@ public record FileChain(
         boolean sharedKey,
         boolean rawBytes,
         boolean guessVotes,
-        boolean stopOnForeignSignature) {
+        boolean stopOnForeignSignature,
+        String network,
+        String addressPrefix) {
 
     public static FileChain of(Configuration file, ChainSettings chain) {
         List<ValidatorSettings> nodes = file.validators().stream()
@@ -53,11 +59,15 @@ public record FileChain(
                         .sorted()
                         .toList(),
                 chain.sharedKey(),
-                chain.rawBytes(),
+                chain.network().equals(Network.ofRawBytes()),
                 chain.guessVotes(),
                 chain.commits()
                         .map(ChainSettings.CommitSettings::stopOnForeignSignature)
-                        .orElse(false));
+                        .orElse(false),
+                chain.namedNetwork().map(Network::name).orElse(null),
+                chain.addressPrefix()
+                        .filter(prefix -> !AddressPrefix.ofChainId(chain.id()).equals(Optional.of(prefix)))
+                        .orElse(null));
     }
 
     /** Whether a definition can name this RPC address, because it has no place for a credential. */
@@ -92,7 +102,8 @@ public record FileChain(
                         .findFirst()
                         .orElse(null))
                 .sharedKey(sharedKey)
-                .rawBytes(rawBytes)
+                .network(ChainDefinition.networkOf(network, rawBytes))
+                .addressPrefix(addressPrefix)
                 .guessVotes(guessVotes)
                 .stopOnForeignSignature(stopOnForeignSignature)
                 .definition();

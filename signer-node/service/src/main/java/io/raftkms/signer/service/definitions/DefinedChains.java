@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * <ul>
  *   <li>validator nodes on unix sockets,
  *   <li>{@code rpc} addresses with a path,
- *   <li>the identity key of links, and the form in which keys are logged.
+ *   <li>the identity key of links, and the form in which keys and addresses are shown.
  * </ul>
  *
  * <p>A removed chain is left out, even if the file has it. The providers stay as they are in the file: a defined chain
@@ -73,8 +73,9 @@ public final class DefinedChains {
                 own.map(ChainSettings::keyFormat).orElseGet(KeyFormat.Hex::new),
                 chain.sharedKey(),
                 rpc.isEmpty() ? Optional.empty() : Optional.of(new CommitSettings(rpc, chain.stopOnForeignSignature())),
-                chain.rawBytes(),
-                chain.guessVotes());
+                chain.namedNetwork(),
+                chain.guessVotes(),
+                Optional.ofNullable(chain.addressPrefix()).or(() -> own.flatMap(ChainSettings::namedPrefix)));
     }
 
     private static boolean mayHaveCredential(URI address) {

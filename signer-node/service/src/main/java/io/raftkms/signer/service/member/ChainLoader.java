@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.protocol.network.Network;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -241,13 +242,12 @@ final class ChainLoader {
 
         private DefinedKey keyOf(ChainDefinition chain) {
             KeyId id = chain.key();
-            ByteString publicKey = id.publicKey().bytes();
             Optional<VerifiedKey> known =
-                    file.ring().withPublicKey(id.publicKey()).or(() -> Optional.ofNullable(byPublicKey.get(publicKey)));
+                    file.ring().withPublicKey(id.publicKey()).or(() -> among(byPublicKey, id));
             if (known.isPresent()) {
                 return new DefinedKey(id, known, Optional.empty());
             }
-            Optional<VerifiedKey> open = before.map(old -> old.byPublicKey().get(publicKey));
+            Optional<VerifiedKey> open = before.flatMap(old -> among(old.byPublicKey(), id));
             try {
                 Optional<KeySettings> pushed = PushedKeys.settingsOf(file.configuration(), secrets, chain);
                 if (pushed.isPresent()) {
@@ -261,6 +261,12 @@ final class ChainLoader {
             } catch (KeyFaultException e) {
                 return new DefinedKey(id, open, Optional.of(sentence(e)));
             }
+        }
+
+        /** Keys of two types can have the same bytes. */
+        private static Optional<VerifiedKey> among(Map<ByteString, VerifiedKey> keys, KeyId id) {
+            return Optional.ofNullable(keys.get(id.publicKey().bytes()))
+                    .filter(key -> key.publicKey().equals(id.publicKey()));
         }
 
         private VerifiedKey open(KeySettings pushed, KeyId id, Optional<VerifiedKey> open) throws KeyFaultException {
@@ -305,7 +311,7 @@ final class ChainLoader {
                     }
                     if (dial) {
                         add(
-                                node.link(identity, file.configuration().links(), chain.rawBytes()),
+                                node.link(identity, file.configuration().links(), chain.namedNetwork().orElseGet(Network::stock)),
                                 key.id().publicKey());
                     }
                 } catch (KeyFaultException e) {

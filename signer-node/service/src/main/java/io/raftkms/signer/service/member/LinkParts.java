@@ -77,6 +77,7 @@ record LinkParts(
                 leaderless,
                 grants,
                 signing.shown()::keys,
+                keys::network,
                 health.candidacy()::hasNoReason,
                 startup.clock(),
                 System::nanoTime);

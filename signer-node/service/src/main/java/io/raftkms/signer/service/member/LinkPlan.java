@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.ChainSettings;
@@ -39,13 +40,11 @@ record LinkPlan(
         IdentityKeyFile identities = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));
         List<LinkSettings> settings = new ArrayList<>();
         Map<LinkId, ConsensusPublicKey> publicKeys = new LinkedHashMap<>();
-        Set<String> withRawBytes = configuration.chains().stream()
-                .filter(ChainSettings::rawBytes)
-                .map(ChainSettings::id)
-                .collect(Collectors.toSet());
+        Map<String, Network> networks =
+                configuration.chains().stream().collect(Collectors.toMap(ChainSettings::id, ChainSettings::network));
         for (ValidatorSettings validator : configuration.validators()) {
             LinkSettings link =
-                    validator.link(identities, configuration.links(), withRawBytes.contains(validator.chainId()));
+                    validator.link(identities, configuration.links(), networks.getOrDefault(validator.chainId(), Network.stock()));
             settings.add(link);
             VerifiedKey key = validator.key().isPresent()
                     ? keys.named(validator.chainId(), validator.key().get())

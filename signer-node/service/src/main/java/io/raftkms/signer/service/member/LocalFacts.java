@@ -65,7 +65,8 @@ final class LocalFacts {
                         this::enrollingCommand,
                         parts.chains().commits().observations(),
                         parts.cluster().shares().status().unacceptedLowerings(),
-                        parts.keys().current().facts()));
+                        parts.keys().current().facts(),
+                        parts.keys().current().chains()));
     }
 
     /** The command that enrols a key, ready to be pasted. */

@@ -149,7 +149,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
     @Override
     public Network network(String chainId) {
         ChainSettings chain = current.chainsById().get(chainId);
-        return chain != null && chain.rawBytes() ? Network.ofRawBytes() : Network.stock();
+        return chain == null ? Network.stock() : chain.network();
     }
 
     /** Whether votes on a chain may be reserved before they are asked for. Nobody gives a share for a guess. */

@@ -31,7 +31,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -221,11 +220,18 @@ final class MemberReload {
                 .filter(chain -> !chain.commits()
                         .equals(Optional.ofNullable(chains.get(chain.id())).flatMap(ChainSettings::commits)))
                 .forEach(chain -> changed.add("rpc of chain " + chain.id()));
-        Map<String, Predicate<ChainSettings>> switches =
-                Map.of("raw_bytes", ChainSettings::rawBytes, "guess_votes", ChainSettings::guessVotes);
-        switches.forEach((name, on) -> next.chains().stream()
-                .filter(chain -> on.test(chain) != (chains.containsKey(chain.id()) && on.test(chains.get(chain.id()))))
-                .forEach(chain -> changed.add(name + " of chain " + chain.id())));
+        for (ChainSettings chain : next.chains()) {
+            ChainSettings old = chains.getOrDefault(chain.id(), new ChainSettings(chain.id(), chain.keyFormat(), false));
+            if (!chain.namedNetwork().equals(old.namedNetwork())) {
+                changed.add("network of chain " + chain.id());
+            }
+            if (chain.guessVotes() != old.guessVotes()) {
+                changed.add("guess_votes of chain " + chain.id());
+            }
+            if (!chain.namedPrefix().equals(old.namedPrefix())) {
+                changed.add("address_prefix of chain " + chain.id());
+            }
+        }
         reportOverruled(before.file().configuration(), next, changed);
     }
 

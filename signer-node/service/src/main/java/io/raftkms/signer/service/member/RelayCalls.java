@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.protocol.network.Network;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
@@ -53,6 +56,7 @@ final class RelayCalls {
     private final Duration leaderless;
     private final RelayGrants grants;
     private final Supplier<List<KeyId>> shownKeys;
+    private final Function<String, Network> networks;
     private final BooleanSupplier mayLead;
     private final Clock clock;
     private final LongSupplier nanoTime;
@@ -61,6 +65,7 @@ final class RelayCalls {
 
     /**
      * @param shownKeys the keys of this member that validator nodes may see
+     * @param networks the network of each chain, by its id
      * @param mayLead whether nothing keeps this member from leading
      */
     RelayCalls(
@@ -68,6 +73,7 @@ final class RelayCalls {
             Duration leaderless,
             RelayGrants grants,
             Supplier<List<KeyId>> shownKeys,
+            Function<String, Network> networks,
             BooleanSupplier mayLead,
             Clock clock,
             LongSupplier nanoTime) {
@@ -75,6 +81,7 @@ final class RelayCalls {
         this.leaderless = leaderless;
         this.grants = grants;
         this.shownKeys = shownKeys;
+        this.networks = networks;
         this.mayLead = mayLead;
         this.clock = clock;
         this.nanoTime = nanoTime;
@@ -103,8 +110,9 @@ final class RelayCalls {
             return ToRelay.refusing(self, refusal.get());
         }
         List<String> allowed = grants.chains(relay);
+        FromRelay said;
         try {
-            remember(caller, FromRelay.read(report, allowed), allowed);
+            said = FromRelay.read(report, allowed);
         } catch (IllegalArgumentException unreadable) {
             return ToRelay.refusing(self, "the relay's report cannot be read");
         }
@@ -116,8 +124,17 @@ final class RelayCalls {
                 .map(chain -> chain.inEffect(ledger))
                 .map(chain -> RelayChain.of(chain, relay.name(), isActive(chain, ledger, caughtUp)))
                 .toList();
-        // An older relay does not read the chains. Without a key it does not dial.
+        List<KeyId> shown = shownKeys.get();
         Set<String> served = new HashSet<>(allowed);
+        List<String> tooOldFor = Stream.concat(
+                        shown.stream().filter(key -> !said.reads(key.publicKey())).map(KeyId::chainId),
+                        allowed.stream().filter(chain -> !said.serves(networks.apply(chain))))
+                .filter(served::contains)
+                .distinct()
+                .toList();
+        remember(caller, said, allowed, tooOldFor);
+        // An older relay does not read the chains. Without a key it does not dial.
+        tooOldFor.forEach(served::remove);
         chains.stream().filter(chain -> !chain.active()).forEach(chain -> served.remove(chain.id()));
         return new ToRelay(
                 self,
@@ -130,11 +147,15 @@ final class RelayCalls {
                         .map(one -> HostPort.of(one.host(), one.peerPort()))
                         .sorted()
                         .toList(),
-                shownKeys.get().stream()
+                shown.stream()
                         .filter(key -> served.contains(key.chainId()))
-                        .map(key -> RelayKey.of(key, ledger.key(key)))
+                        .map(key -> RelayKey.of(key, ledger.key(key), networks.apply(key.chainId())))
                         .toList(),
-                caughtUp ? chains : null,
+                caughtUp
+                        ? chains.stream()
+                                .filter(chain -> chain.keys().stream().allMatch(said::reads))
+                                .toList()
+                        : null,
                 // An admitted relay is ready before its first chain, which a command may read at once.
                 grants.isAdmitted(relay)
                         || chains.stream().anyMatch(chain -> !chain.rpcPorts().isEmpty()));
@@ -147,7 +168,7 @@ final class RelayCalls {
                 && ledger.key(key).map(state -> !state.sealed()).orElseGet(() -> !caughtUp && member.hasRecorded(key));
     }
 
-    private synchronized void remember(RelayCaller caller, FromRelay said, List<String> allowed) {
+    private synchronized void remember(RelayCaller caller, FromRelay said, List<String> allowed, List<String> tooOldFor) {
         RelayIdentity identity = caller.identity();
         List<String> warnings = new ArrayList<>(said.warnings());
         Duration left = Duration.between(clock.instant(), identity.until());
@@ -173,7 +194,8 @@ final class RelayCalls {
                 said.instance(),
                 said.process(),
                 allowed,
-                null);
+                null,
+                tooOldFor);
         heard.remove(relay.copy());
         heard.values()
                 .removeIf(one -> one.relay().isSameProcess(relay)

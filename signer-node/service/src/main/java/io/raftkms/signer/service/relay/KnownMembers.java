@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.relay;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * What a relay knows about the cluster. It asks every member once a second, and so learns who answers and how fast,
- * who leads, which keys and chains there are, and who the members are now.
+ * who leads, which keys, chains and networks there are, and who the members are now.
  *
  * <table>
  * <caption>The order in which members are asked for a signature</caption>
@@ -88,11 +89,17 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     private final LongSupplier nanoTime;
     private final Map<SocketAddressText, Contact> contacts = new LinkedHashMap<>();
     private final Map<LinkId, ConsensusPublicKey> keys = new HashMap<>();
+    /** By chain id, as the members say; a chain that is absent has {@link Network#stock}. */
+    private final Map<String, Network> networks = new HashMap<>();
 
     private Supplier<FromRelay> report;
     private Runnable keysChanged = () -> {};
     private Consumer<List<RelayChain>> chainsChanged;
     private Consumer<Set<SocketAddressText>> askingChanged = members -> {};
+    private Consumer<Map<String, Network>> networksChanged = all -> {};
+    /** The networks that the links have by now. */
+    private Map<String, Network> linked = Map.of();
+
     private Set<SocketAddressText> asking = Set.of();
     private List<RelayChain> chains = List.of();
     private List<ValidatorSettings> validators = List.of();
@@ -141,6 +148,17 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     /** @param listener is called with the members that have questions for the nodes' RPC; must return at once */
     synchronized void onAskingChange(Consumer<Set<SocketAddressText>> listener) {
         askingChanged = listener;
+    }
+
+    /** @param listener is called with the networks by chain id; must return at once, and lead to {@link #linked} */
+    synchronized void onNetworkChange(Consumer<Map<String, Network>> listener) {
+        networksChanged = listener;
+    }
+
+    /** The links have these networks now. Until then their chains have no key, so that no node is served wrongly. */
+    synchronized void linked(Map<String, Network> all) {
+        linked = all;
+        keysChanged.run();
     }
 
     /** Sets the nodes for which keys are learnt. A node that is gone, or names another key, loses its key. */
@@ -245,7 +263,9 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     /** A link keeps its key while no member names another one, so that a node can start while the cluster is away. */
     private void learnKeys() {
         boolean changed = false;
+        boolean otherNetwork = false;
         for (ValidatorSettings validator : validators) {
+            otherNetwork |= learnNetwork(validator.chainId());
             List<RelayKey> fitting = fitting(validator);
             if (fitting.size() == 1) {
                 ConsensusPublicKey key = fitting.get(0).id().publicKey();
@@ -258,9 +278,34 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
                 }
             }
         }
+        if (otherNetwork && !closed) {
+            networksChanged.accept(Map.copyOf(networks));
+        }
         if (changed) {
             keysChanged.run();
         }
+    }
+
+    /**
+     * Any member's word counts at first, and later only the leader's: one that lags behind must not change a link. Members
+     * of an older release name no network, and decide by themselves whether they sign raw bytes.
+     *
+     * @return whether the chain's links need another network
+     */
+    private boolean learnNetwork(String chainId) {
+        boolean known = networks.containsKey(chainId);
+        List<RelayKey> said = answering()
+                .filter(contact -> !known || contact.leads())
+                .flatMap(contact -> contact.keysOn(chainId).stream())
+                .toList();
+        Optional<Network> now = said.stream()
+                .flatMap(key -> Stream.ofNullable(key.network()))
+                .findFirst()
+                .flatMap(Network::named)
+                .or(() -> known || said.isEmpty() ? Optional.empty() : Optional.of(Network.ofRawBytes()));
+        Network before = networks.getOrDefault(chainId, Network.stock());
+        now.ifPresent(network -> networks.put(chainId, network));
+        return !now.orElse(before).equals(before);
     }
 
     /**
@@ -354,7 +399,9 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
 
     @Override
     public synchronized Optional<ConsensusPublicKey> publicKey(String chainId, String validator) {
-        return Optional.ofNullable(keys.get(new LinkId(chainId, validator)));
+        boolean fits =
+                networks.getOrDefault(chainId, Network.stock()).equals(linked.getOrDefault(chainId, Network.stock()));
+        return Optional.ofNullable(keys.get(new LinkId(chainId, validator))).filter(key -> fits);
     }
 
     @Override

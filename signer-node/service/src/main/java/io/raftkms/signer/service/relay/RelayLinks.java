@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.relay;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.tls.RelayIdentity;
@@ -45,6 +46,7 @@ final class RelayLinks {
 
     private RelayConfiguration configuration;
     private List<RelayChain> chains;
+    private Map<String, Network> networks = Map.of();
     private volatile RelayNodes plan = RelayNodes.NOTHING;
 
     /**
@@ -83,6 +85,12 @@ final class RelayLinks {
         apply(open(configuration));
     }
 
+    /** @param learnt by chain id; a chain that is absent has {@link Network#stock} */
+    synchronized void followNetworks(Map<String, Network> learnt) {
+        networks = learnt;
+        apply(open(configuration));
+    }
+
     /**
      * Returns what has changed.
      *
@@ -109,14 +117,14 @@ final class RelayLinks {
         List<Failure> faults = new ArrayList<>();
         for (ValidatorSettings node : wanted.nodes()) {
             LinkId id = KnownMembers.linkOf(node);
+            Network network = networks.getOrDefault(node.chainId(), Network.stock());
             try {
-                // Whether raw bytes are signed on a chain is for the leader to say.
-                opened.put(id, node.link(identityKeys, LinkMode.ALL, true));
+                opened.put(id, node.link(identityKeys, LinkMode.ALL, network));
                 nodes.add(node);
             } catch (KeyFaultException e) {
                 faults.add(e.failure());
                 LinkSettings before = running.get(id);
-                if (before != null && before.maxHeight().equals(node.maxHeight())) {
+                if (before != null && before.maxHeight().equals(node.maxHeight()) && before.network().equals(network)) {
                     // A change of another chain must not end a link that has its key in memory.
                     nodes.add(node);
                 } else {
@@ -170,6 +178,7 @@ final class RelayLinks {
     private static boolean isSame(LinkSettings before, LinkSettings now) {
         return before != null
                 && before.maxHeight().equals(now.maxHeight())
+                && before.network().equals(now.network())
                 && Arrays.equals(publicKey(before.identity()), publicKey(now.identity()));
     }
 

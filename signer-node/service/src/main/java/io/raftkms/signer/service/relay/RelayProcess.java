@@ -208,6 +208,10 @@ public final class RelayProcess implements AutoCloseable {
         requireSomethingToServe(nodes.start());
         reads.follow(chainsAtStart);
         members.onAskingChange(questions::fetchFrom);
+        members.onNetworkChange(networks -> files.execute(() -> {
+            nodes.followNetworks(networks);
+            members.linked(networks);
+        }));
         members.start(
                 () -> new FromRelay(
                         version, LinkFacts.of(links.status(), clock.instant()), warnings(), instance, process),

@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.ChainSettings;
+import java.util.Optional;
+import java.util.stream.Stream;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.service.chain.ChainObservation;
@@ -16,15 +20,17 @@ import java.util.function.Function;
  * @param unacceptedLowerings the chains whose mark was lowered, and on which this member withholds its share until its
  *     operator accepts that
  * @param defined the chains that the cluster defines, also removed ones
+ * @param traits of the chains that have any; null from releases without the setting {@code network}
  */
 public record ChainFacts(
         boolean confirmations,
         List<ChainObservation> observed,
         List<NotEnrolled> notEnrolled,
         List<String> unacceptedLowerings,
-        List<DefinedChain> defined) {
+        List<DefinedChain> defined,
+        List<Traits> traits) {
     /** For members of older releases, which report none of this. */
-    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of());
+    static final ChainFacts NONE = new ChainFacts(false, List.of(), List.of(), List.of(), List.of(), null);
 
     public ChainFacts {
         defined = defined == null ? List.of() : defined;
@@ -33,6 +39,19 @@ public record ChainFacts(
     /** @param next the command that this member's home allows for the enrolment */
     public record NotEnrolled(String chainId, String next) {}
 
+    /**
+     * @param network the name in the chain's setting; null if it has none
+     * @param addressPrefix the bech32 prefix of its consensus addresses; null if it is unknown
+     */
+    public record Traits(String chainId, String network, String addressPrefix) {}
+
+    Optional<Traits> traitsOf(String chainId) {
+        return Stream.ofNullable(traits)
+                .flatMap(List::stream)
+                .filter(one -> one.chainId().equals(chainId))
+                .findFirst();
+    }
+
     /** @param enrolling the command that enrols a key */
     public static ChainFacts of(
             LedgerState ledger,
@@ -40,11 +59,19 @@ public record ChainFacts(
             Function<KeyId, String> enrolling,
             List<ChainObservation> observed,
             List<String> unacceptedLowerings,
-            List<DefinedChain> defined) {
+            List<DefinedChain> defined,
+            List<ChainSettings> chains) {
         List<NotEnrolled> notEnrolled = configured.stream()
                 .filter(key -> ledger.key(key).isEmpty() && !DefinedChain.isIn(ledger, key.chainId()))
                 .map(key -> new NotEnrolled(key.chainId(), enrolling.apply(key)))
                 .toList();
-        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined);
+        List<Traits> traits = chains.stream()
+                .map(chain -> new Traits(
+                        chain.id(),
+                        chain.namedNetwork().map(Network::name).orElse(null),
+                        chain.addressPrefix().orElse(null)))
+                .filter(one -> one.network() != null || one.addressPrefix() != null)
+                .toList();
+        return new ChainFacts(ledger.hasConfirmations(), observed, notEnrolled, unacceptedLowerings, defined, traits);
     }
 }

@@ -1,5 +1,10 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.NetworkSetting;
+import java.util.Set;
 import io.raftkms.signer.service.api.AdminJson;
 import java.util.List;
 import java.util.Objects;
@@ -11,12 +16,32 @@ import java.util.Objects;
  * @param warnings what needs attention, one sentence each
  * @param instance its host name and HTTP port, which tell its copies apart; null from older releases
  * @param process a random number that it chose at its start; null from older releases
+ * @param networks the names of the networks that it can serve; null from older releases
  */
 public record FromRelay(
-        String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
+        String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process, List<String> networks) {
+    private static final Set<KeyType> KEYS_OF_OLDER =
+            Set.of(KeyType.ED25519, KeyType.SECP256K1, KeyType.BLS12_381, KeyType.ML_DSA_65);
+
+    /** Of a relay that serves the networks of this release. */
+    public FromRelay(String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process) {
+        this(version, links, warnings, instance, process, NetworkSetting.names());
+    }
+
     /** As an older release reports. */
     public FromRelay(String version, List<LinkFacts> links, List<String> warnings) {
-        this(version, links, warnings, null, null);
+        this(version, links, warnings, null, null, null);
+    }
+
+    /** Whether the relay reads the requests of this network's nodes. Older releases pass raw bytes on. */
+    public boolean serves(Network network) {
+        return !network.needsSetting()
+                || (networks == null ? network.equals(Network.ofRawBytes()) : networks.contains(network.name()));
+    }
+
+    /** An older relay drops a member's whole answer, for all of its chains, if it cannot read one key in it. */
+    public boolean reads(ConsensusPublicKey key) {
+        return networks != null || KEYS_OF_OLDER.contains(key.type());
     }
 
     /**
@@ -46,7 +71,8 @@ public record FromRelay(
                                 && RelayReports.INSTANCE.matcher(said.instance).matches()
                         ? said.instance
                         : null,
-                said.process);
+                said.process,
+                said.networks);
     }
 
     private static LinkFacts plain(LinkFacts link) {

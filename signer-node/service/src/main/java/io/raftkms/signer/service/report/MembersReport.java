@@ -45,6 +45,9 @@ public record MembersReport(String self, String leader, List<ClusterReport.Membe
                         chains.unacceptedLowerings(),
                         chains.defined().stream()
                                 .filter(chain -> wanted.test(chain.chainId()))
+                                .toList(),
+                        chains.traits().stream()
+                                .filter(chain -> wanted.test(chain.chainId()))
                                 .toList()));
     }
 

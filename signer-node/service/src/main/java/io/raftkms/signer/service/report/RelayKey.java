@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -13,17 +14,24 @@ import java.util.Optional;
  * @param enrolled whether it is enrolled on the chain and not sealed
  * @param stopped why it signs nothing now; null if it signs
  * @param stoppedCode the code of that reason; null also from older releases
+ * @param network the name of the chain's network; null from older releases
  */
-public record RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode) {
+public record RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode, String network) {
+    /** As an older release reports it. */
+    public RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode) {
+        this(chainId, publicKey, enrolled, stopped, stoppedCode, null);
+    }
+
     /** @param state empty if the key is not enrolled */
-    public static RelayKey of(KeyId key, Optional<KeyState> state) {
+    public static RelayKey of(KeyId key, Optional<KeyState> state, Network network) {
         Optional<Reason> stopped = whyStopped(state).map(code -> code.because(key.chainId()));
         return new RelayKey(
                 key.chainId(),
                 key.publicKey().hex(),
                 state.filter(known -> !known.sealed()).isPresent(),
                 stopped.map(Reason::sentence).orElse(null),
-                stopped.map(reason -> reason.code().word()).orElse(null));
+                stopped.map(reason -> reason.code().word()).orElse(null),
+                network.name());
     }
 
     private static Optional<ReasonCode> whyStopped(Optional<KeyState> state) {

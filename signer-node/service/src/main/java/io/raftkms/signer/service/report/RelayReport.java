@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param chains those for which it may ask. An older member passes on only the chains of its links
  * @param title its name where it stands beside members: {@code relay:NAME}, and {@code relay:NAME@WHERE} in a report
  *     with several copies of it
+ * @param tooOldFor the chains whose network or key type its release does not know
  */
 public record RelayReport(
         String name,
@@ -34,7 +35,8 @@ public record RelayReport(
         String instance,
         Integer process,
         List<String> chains,
-        String title) {
+        String title,
+        List<String> tooOldFor) {
     /** What may tell the copies of a relay apart, the most readable first. */
     private static final List<Function<RelayReport, String>> WHERE = List.of(
             one -> Objects.requireNonNullElse(one.instance, one.address),
@@ -50,6 +52,7 @@ public record RelayReport(
             chains = links.stream().map(LinkFacts::chainId).distinct().toList();
         }
         title = Objects.requireNonNullElse(title, RelayIdentity.commonName(name));
+        tooOldFor = Objects.requireNonNullElse(tooOldFor, List.of());
     }
 
     /** As an older member reports it. */
@@ -61,7 +64,7 @@ public record RelayReport(
             String certificateUntil,
             List<LinkFacts> links,
             List<String> warnings) {
-        this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null, null);
+        this(name, address, version, heardMs, certificateUntil, links, warnings, null, null, null, null, null);
     }
 
     /** Whether it was heard in the last seconds; in the JSON too. */
@@ -88,12 +91,12 @@ public record RelayReport(
     /** The same report, when this time has passed since it was heard. */
     public RelayReport after(long millis) {
         return new RelayReport(
-                name, address, version, millis, certificateUntil, links, warnings, instance, process, chains, title);
+                name, address, version, millis, certificateUntil, links, warnings, instance, process, chains, title, tooOldFor);
     }
 
     RelayReport with(List<LinkFacts> now) {
         return new RelayReport(
-                name, address, version, heardMs, certificateUntil, now, warnings, instance, process, chains, title);
+                name, address, version, heardMs, certificateUntil, now, warnings, instance, process, chains, title, tooOldFor);
     }
 
     /** The newest report on each copy of each relay, by name. */
@@ -146,7 +149,7 @@ public record RelayReport(
                 .min(Comparator.naturalOrder())
                 .orElse(address);
         return new RelayReport(
-                name, first, version, heardMs, certificateUntil, links, warnings, instance, process, chains, title);
+                name, first, version, heardMs, certificateUntil, links, warnings, instance, process, chains, title, tooOldFor);
     }
 
     /**
@@ -177,6 +180,6 @@ public record RelayReport(
                 .orElse(WHERE.get(WHERE.size() - 1));
         String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
         return new RelayReport(
-                name, address, version, heardMs, certificateUntil, links, warnings, instance, process, chains, own);
+                name, address, version, heardMs, certificateUntil, links, warnings, instance, process, chains, own, tooOldFor);
     }
 }

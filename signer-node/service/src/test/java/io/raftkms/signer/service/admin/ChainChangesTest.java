@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,7 +49,7 @@ class ChainChangesTest {
 
         refused("already switched", CHAIN, PENDING);
         refused("already switched", PENDING.withRemoved(true), PENDING);
-        allowed(new ChainDraft(PENDING).rawBytes(true).definition(), PENDING);
+        allowed(new ChainDraft(PENDING).network(Optional.of(Network.ofRawBytes())).definition(), PENDING);
     }
 
     @Test

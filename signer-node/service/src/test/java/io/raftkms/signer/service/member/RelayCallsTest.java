@@ -1,5 +1,9 @@
 package io.raftkms.signer.service.member;
 
+import io.raftkms.signer.config.NetworkSetting;
+import java.util.HashMap;
+import java.util.Map;
+import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.rule.KeyId;
@@ -35,6 +39,7 @@ class RelayCallsTest {
     private static final KeyId ALLOWED = new KeyId("chain-1", new RecordedKey(1).publicKey());
 
     private final Set<String> revoked = new HashSet<>();
+    private final Map<String, Network> networks = new HashMap<>();
     private final RelayCalls calls = new RelayCalls(
             new FakeMember(),
             Duration.ofSeconds(1),
@@ -42,6 +47,7 @@ class RelayCallsTest {
                     name -> Optional.of("revoked").filter(text -> revoked.contains(name)),
                     AcceptedDefinitions.read(new DataDirectory(Path.of("no-such-directory")))),
             () -> List.of(ALLOWED, new KeyId("chain-2", ALLOWED.publicKey())),
+            chain -> networks.getOrDefault(chain, Network.stock()),
             () -> true,
             Clock.fixed(NOW, ZoneOffset.UTC),
             () -> 0);
@@ -57,7 +63,8 @@ class RelayCallsTest {
                         ALLOWED.publicKey().hex(),
                         false,
                         "key is not enrolled on chain chain-1",
-                        "not_enrolled"));
+                        "not_enrolled",
+                        "cometbft"));
     }
 
     @Test
@@ -109,6 +116,27 @@ class RelayCallsTest {
             assertThat(relay.host()).isEqualTo("val-1");
             assertThat(relay.chains()).containsExactly("chain-1", "chain-2");
         });
+    }
+
+    @Test
+    void olderRelayGetsNoKeyForANetworkThatItWouldServeWrongly() {
+        networks.put("chain-1", NetworkSetting.named("greenfield"));
+        networks.put("chain-2", Network.ofRawBytes());
+        RelayCaller caller = new RelayCaller(
+                new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false),
+                "10.0.0.5");
+
+        assertThat(calls.answer(caller, AdminJson.bytes(new FromRelay("1", List.of(), List.of())))
+                        .keys())
+                .extracting(RelayKey::chainId)
+                .containsExactly("chain-2");
+        assertThat(calls.relays().get(0).tooOldFor()).containsExactly("chain-1");
+
+        assertThat(calls.answer(caller, AdminJson.bytes(new FromRelay("2", List.of(), List.of(), null, null)))
+                        .keys())
+                .extracting(RelayKey::network)
+                .containsExactly("greenfield", "celestia");
+        assertThat(calls.relays().get(0).tooOldFor()).isEmpty();
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {

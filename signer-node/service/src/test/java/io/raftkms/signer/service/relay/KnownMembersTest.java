@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.relay;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.NetworkSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.peer.RelayChannel;
@@ -220,6 +222,41 @@ class KnownMembersTest {
         assertThat(members.answeringCount()).isZero();
     }
 
+    @Test
+    void showsNoKeyUntilTheLinksHaveTheNetworkThatTheLeaderNames() throws IOException {
+        List<Map<String, Network>> wanted = new ArrayList<>();
+        start("", "a:1", "b:1", "c:1");
+        members.onNetworkChange(wanted::add);
+
+        answer("a", 1, said(true, 1, THREE, on("cometbft")));
+        answer("b", 1, said(false, 1, THREE, on("berachain")));
+        assertThat(wanted).isEmpty();
+        assertThat(members.publicKey("chain-1", NODE)).isPresent();
+
+        answer("a", 1, said(true, 1, THREE, on("berachain")));
+        assertThat(wanted).containsExactly(Map.of("chain-1", NetworkSetting.named("berachain")));
+        assertThat(members.publicKey("chain-1", NODE)).isEmpty();
+
+        members.linked(wanted.get(0));
+        assertThat(members.publicKey("chain-1", NODE)).isPresent();
+    }
+
+    @Test
+    void passesRawBytesOnToMembersThatNameNoNetwork() throws IOException {
+        List<Map<String, Network>> wanted = new ArrayList<>();
+        start("", "a:1");
+        members.onNetworkChange(wanted::add);
+
+        answer("a", 1, said(true, 1, THREE, KEY));
+        answer("a", 1, said(true, 1, THREE, KEY));
+
+        assertThat(wanted).containsExactly(Map.of("chain-1", Network.ofRawBytes()));
+    }
+
+    private static RelayKey on(String network) {
+        return new RelayKey("chain-1", KEY.publicKey(), true, null, null, network);
+    }
+
     private static ToRelay withChains(boolean leads, List<RelayChain> chains) {
         return new ToRelay("any", null, leads, true, true, 1, THREE, List.of(KEY), chains, false);
     }
@@ -244,6 +281,7 @@ class KnownMembersTest {
                 timer,
                 now::get);
         members.serve(configuration.validators());
+        members.onNetworkChange(members::linked);
         members.start(() -> new FromRelay("1", List.of(), List.of()), () -> {}, List.of(), learnt::add);
         timer.tick();
     }

@@ -137,6 +137,7 @@ class RelayReportsTest {
                 instance,
                 process,
                 null,
+                null,
                 null);
     }
 

@@ -1,0 +1,52 @@
+package io.raftkms.signer.cli.home;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.NetworkSetting;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The network of a new chain: the one that the operator names, or else the one that its key or its id shows.
+ *
+ * @param network empty if the chain gets no setting
+ * @param notes what the operator should know, one sentence each
+ */
+public record NetworkChoice(Optional<Network> network, List<String> notes) {
+    public static final NetworkChoice NONE = new NetworkChoice(Optional.empty(), List.of());
+
+    /** The description of {@code --network}. */
+    public static final String HELP = "The fork of CometBFT that the chain's nodes run, as docs/networks.md names it. A new"
+            + " chain gets it from its key or a known chain id.";
+
+    /**
+     * @param name the value of {@code --network}; null if the option is left out
+     * @throws IllegalArgumentException with a sentence for operators
+     */
+    public static Optional<Network> option(String name) {
+        try {
+            return Optional.ofNullable(name).map(NetworkSetting::named);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--network " + e.getMessage(), e);
+        }
+    }
+
+    /** @throws IllegalArgumentException with a sentence for operators, if the key is that of another network */
+    public static NetworkChoice of(Optional<Network> named, String chainId, Optional<ConsensusPublicKey> key) {
+        Optional<Network> shown = Network.missing(named, chainId, key);
+        List<String> notes = new ArrayList<>();
+        if (shown.isPresent()) {
+            String title = shown.get().title();
+            if (named.isPresent()) {
+                throw new IllegalArgumentException("the key is a key of " + title + ", and does not work with "
+                        + NetworkSetting.line(named.get()));
+            }
+            String sign = key.flatMap(Network::ofKey).isPresent() ? "The key is a key of " : chainId + " is a chain of ";
+            notes.add(sign + title + ", so the chain has " + NetworkSetting.line(shown.get()) + ".");
+        }
+        named.filter(Network::needsSetting).ifPresent(one -> notes.add("The chain has " + NetworkSetting.line(one) + "."));
+        Optional<Network> network = named.or(() -> shown);
+        return new NetworkChoice(network, List.copyOf(notes));
+    }
+}
