@@ -16,6 +16,9 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
  * @param bytes 20 bytes
  */
 public record ConsensusAddress(ByteString bytes) {
+    /** The whole bech32 prefix of addresses in Amino JSON, where validators have no prefix of their own. */
+    public static final String AMINO_PREFIX = "g";
+
     private static final int BYTES = 20;
 
     public ConsensusAddress {

@@ -18,6 +18,8 @@ public enum FileKind {
     SERVICE_ACCOUNT_KEY("service account key file", 16 * 1024, true),
     /** The private key of a certificate, in PEM. */
     TLS_KEY("TLS key file", 16 * 1024, true),
+    /** JSON with a public key. It may hold a private key by mistake. */
+    PUBLIC_KEY("public key", 64 * 1024, true),
     PRIV_VALIDATOR_STATE("priv_validator_state.json", 64 * 1024, false),
     HORCRUX_STATE("Horcrux state file", 64 * 1024, false),
     TMKMS_STATE("tmkms state file", 64 * 1024, false),

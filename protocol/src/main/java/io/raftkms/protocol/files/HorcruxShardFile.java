@@ -13,10 +13,12 @@ import java.util.List;
 
 /**
  * {@code CHAIN_shard.json} of a Horcrux cosigner: {@code pubKey}, {@code privateShard} and {@code id}. A shard is a share
- * of the key's scalar as it is. The file does not say how many shards sign together; {@code config.yaml} does.
+ * of the key's scalar as it is. The file does not say how many shards sign together; {@code config.yaml} does. In
+ * Horcrux 2 the file is {@code share.json}, and the first two fields are {@code pub_key} and {@code secret_share}.
  */
 public final class HorcruxShardFile {
     private static final String SHARD = "privateShard";
+    private static final String SHARD_OF_V2 = "secret_share";
     private static final int SHARD_BYTES = 32;
     /** What stands before an Ed25519 public key: in protobuf, and in the amino of files from before Tendermint v0.34. */
     private static final List<ByteString> KEY_PREFIXES =
@@ -26,7 +28,11 @@ public final class HorcruxShardFile {
 
     /** Whether the content of a file is a shard, damaged or not. */
     public static boolean isShard(byte[] content) {
-        return ForeignText.indexOf(content, ('"' + SHARD + '"').getBytes(StandardCharsets.US_ASCII)) >= 0;
+        return hasField(content, SHARD) || hasField(content, SHARD_OF_V2);
+    }
+
+    private static boolean hasField(byte[] content, String field) {
+        return ForeignText.indexOf(content, ('"' + field + '"').getBytes(StandardCharsets.US_ASCII)) >= 0;
     }
 
     /**
@@ -37,19 +43,21 @@ public final class HorcruxShardFile {
      */
     public static KeyShare parse(byte[] content, int threshold) throws FileFormatException {
         JsonFields file = JsonFields.parse(FileKind.HORCRUX_SHARD, content);
-        ConsensusPublicKey key = publicKey(file);
+        boolean v2 = file.has(SHARD_OF_V2) && !file.has(SHARD);
+        String field = v2 ? SHARD_OF_V2 : SHARD;
+        ConsensusPublicKey key = publicKey(file, v2 ? "pub_key" : "pubKey");
         int id = (int) file.plainNumber("id", KeyShare.HIGHEST_INDEX);
         if (id == 0) {
             throw file.bad("id", "0", "the cosigner's shardID, from 1");
         }
-        byte[] shard = base64(file, SHARD);
+        byte[] shard = base64(file, field);
         try {
             if (shard.length != SHARD_BYTES) {
-                throw file.bad(SHARD, "base64 of " + shard.length + " bytes", "base64 of " + SHARD_BYTES + " bytes");
+                throw file.bad(field, "base64 of " + shard.length + " bytes", "base64 of " + SHARD_BYTES + " bytes");
             }
             return KeyShare.of(key, threshold, id, 1, shard);
         } catch (IllegalArgumentException e) {
-            throw file.bad(SHARD, "bytes that are no share", "the shard as Horcrux wrote it");
+            throw file.bad(field, "bytes that are no share", "the shard as Horcrux wrote it");
         } finally {
             Arrays.fill(shard, (byte) 0);
         }
@@ -66,14 +74,14 @@ public final class HorcruxShardFile {
                         .anyMatch(encoded -> ForeignText.indexOf(content, encoded) >= 0);
     }
 
-    private static ConsensusPublicKey publicKey(JsonFields file) throws FileFormatException {
-        ByteString encoded = ByteString.copyFrom(base64(file, "pubKey"));
+    private static ConsensusPublicKey publicKey(JsonFields file, String field) throws FileFormatException {
+        ByteString encoded = ByteString.copyFrom(base64(file, field));
         for (ByteString prefix : KEY_PREFIXES) {
             if (encoded.startsWith(prefix) && encoded.size() == prefix.size() + KeyType.ED25519.publicKeyBytes()) {
                 return new ConsensusPublicKey(KeyType.ED25519, encoded.substring(prefix.size()));
             }
         }
-        throw file.error(FileProblem.BAD_VALUE, "pubKey", "other bytes", "an Ed25519 public key as Horcrux writes it");
+        throw file.error(FileProblem.BAD_VALUE, field, "other bytes", "an Ed25519 public key as Horcrux writes it");
     }
 
     private static byte[] base64(JsonFields file, String field) throws FileFormatException {

@@ -2,7 +2,7 @@ package io.raftkms.protocol.files;
 
 /**
  * The key file of a link's identity ({@code secret_key} of {@code [[validator]]}): base64 of a 32-byte Ed25519
- * seed.
+ * seed. The {@code identity.json} of cosmos/kms is read as it is.
  */
 public final class IdentityKeyText {
     private IdentityKeyText() {}
@@ -10,7 +10,7 @@ public final class IdentityKeyText {
     /**
      * Reads the seed, which the caller destroys.
      *
-     * @throws FileFormatException if the content is anything but base64 of 32 bytes
+     * @throws FileFormatException if the content is in neither form
      */
     public static SecretSeed parse(byte[] content) throws FileFormatException {
         return KeyFiles.seed(FileKind.IDENTITY_KEY, content);

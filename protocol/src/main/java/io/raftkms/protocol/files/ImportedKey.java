@@ -1,5 +1,8 @@
 package io.raftkms.protocol.files;
 
+import io.raftkms.protocol.KeyType;
+import java.util.Arrays;
+import java.util.Optional;
 import io.raftkms.protocol.files.KeyText.Form;
 
 /**
@@ -36,5 +39,40 @@ public final class ImportedKey {
             return SoftsignKey.parse(SoftsignFormat.JSON, content);
         }
         throw KeyFiles.refusal(FileKind.CONSENSUS_KEY, text);
+    }
+
+    /**
+     * Reads a private key of a type that the user has named. The file may then hold the 32 bytes alone, in base64 or
+     * hexadecimal, with or without {@code 0x}.
+     *
+     * @return the secret, which the caller destroys
+     * @throws FileFormatException if it is damaged, or names another type
+     */
+    public static SecretSeed parse(byte[] content, KeyType type) throws FileFormatException {
+        FileKind.CONSENSUS_KEY.check(content);
+        KeyText text = KeyText.of(content);
+        if (text.seed().isPresent() && text.form() != Form.SEED_AND_PUBLIC_KEY) {
+            try (SecretSeed untyped = text.seed().get()) {
+                byte[] bytes = untyped.copy();
+                Optional<SecretSeed> secret = SecretSeed.of(type, bytes);
+                Arrays.fill(bytes, (byte) 0);
+                return secret.orElseThrow(() -> notOfType(FileProblem.BAD_VALUE, "32 bytes that are no such key", type));
+            }
+        }
+        text.seed().ifPresent(SecretSeed::destroy);
+        return requireType(parse(content, false), type);
+    }
+
+    /** Returns the secret if it has this type; otherwise destroys it. */
+    public static SecretSeed requireType(SecretSeed secret, KeyType type) throws FileFormatException {
+        if (secret.type() != type) {
+            secret.destroy();
+            throw notOfType(FileProblem.UNSUPPORTED_KEY, "a key of type " + secret.type(), type);
+        }
+        return secret;
+    }
+
+    private static FileFormatException notOfType(FileProblem problem, String found, KeyType type) {
+        return new FileFormatException(FileKind.CONSENSUS_KEY, problem, "", found, "a key of type " + type);
     }
 }

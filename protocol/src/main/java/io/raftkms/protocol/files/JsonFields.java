@@ -87,6 +87,10 @@ final class JsonFields {
         return node.path(field).isTextual();
     }
 
+    boolean isObject(String field) {
+        return node.path(field).isObject();
+    }
+
     /** Also true if the field is missing. */
     boolean isNull(String field) {
         return !node.hasNonNull(field);

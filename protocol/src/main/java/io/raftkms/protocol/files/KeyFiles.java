@@ -37,6 +37,10 @@ public final class KeyFiles {
                     "a shard of Horcrux",
                     "a share file; softsign import --threshold T creates one from it");
         }
+        if (hasPrivateKeyField(content)
+                && NodeIdentityFile.in(FileKind.KEY_SHARE, content).isPresent()) {
+            return NodeIdentityFile.refusal(FileKind.KEY_SHARE, expected);
+        }
         KeyText text = KeyText.of(content);
         text.seed().ifPresent(SecretSeed::destroy);
         boolean whole = text.form() == Form.SEED
@@ -76,13 +80,20 @@ public final class KeyFiles {
     }
 
     static SecretSeed seed(FileKind kind, byte[] content) throws FileFormatException {
-        kind.check(content);
         refuseShare(kind, content);
+        kind.check(content);
         KeyText text = KeyText.of(content);
         if (text.form() == Form.SEED) {
             return text.seed().orElseThrow();
         }
         text.seed().ifPresent(SecretSeed::destroy);
+        Optional<JsonFields> identity = text.form() == Form.JSON ? NodeIdentityFile.in(kind, content) : Optional.empty();
+        if (identity.isPresent() && kind == FileKind.IDENTITY_KEY) {
+            return NodeIdentityFile.seed(identity.get());
+        }
+        if (identity.isPresent()) {
+            throw NodeIdentityFile.refusal(kind, "the validator's key");
+        }
         throw kind == FileKind.IDENTITY_KEY ? noIdentity(text) : refusal(kind, text);
     }
 
@@ -108,6 +119,13 @@ public final class KeyFiles {
                         "softsign import",
                         "creates one from it, or set key_format = \"json\" to read it as it is");
             case HEX -> refusal(kind, text, "softsign import -f hex", "creates one from it, if it is the private key");
+            case ETHEREUM ->
+                new FileFormatException(
+                        kind,
+                        FileProblem.UNSUPPORTED_KEY,
+                        "",
+                        text.found(),
+                        "a file that names the key's type; softsign import --algorithm TYPE creates one from it");
             default -> new FileFormatException(kind, problem(text), "", text.found(), EXPECTED);
         };
     }

@@ -24,6 +24,8 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         HEX,
         /** 64 other bytes: possibly the expanded secret of tmkms. */
         EXPANDED,
+        /** 64 hexadecimal digits after {@code 0x}: a secret of secp256k1, whose key type is not known. */
+        ETHEREUM,
         JSON,
         OTHER
     }
@@ -33,9 +35,14 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
     static KeyText of(byte[] content) {
         byte[] text = StrippedText.of(content);
         byte[] joined = StrippedText.joined(text);
-        Optional<byte[]> hex = HexText.decode(joined);
+        boolean marked = joined.length == 2 + TWO_SEEDS && joined[0] == '0' && joined[1] == 'x';
+        byte[] digits = Arrays.copyOfRange(joined, marked ? 2 : 0, joined.length);
+        Optional<byte[]> hex = HexText.decode(digits);
         Optional<byte[]> bytes = hex.or(() -> Base64Text.decode(joined));
         try {
+            if (marked && hex.isPresent()) {
+                return new KeyText(Form.ETHEREUM, ForeignText.describe(text), Optional.of(SecretSeed.copyOf(hex.get())));
+            }
             if (bytes.isPresent() && bytes.get().length > 0) {
                 return ofBytes(bytes.get(), hex.isPresent());
             }
@@ -45,6 +52,7 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         } finally {
             Arrays.fill(text, (byte) 0);
             Arrays.fill(joined, (byte) 0);
+            Arrays.fill(digits, (byte) 0);
             bytes.ifPresent(decoded -> Arrays.fill(decoded, (byte) 0));
         }
     }

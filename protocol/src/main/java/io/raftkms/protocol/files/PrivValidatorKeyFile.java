@@ -18,15 +18,16 @@ import java.util.stream.Collectors;
  * SecretSeed}. CometBFT recomputes address and public key and ignores the values in the file. Here a difference is an
  * error, because it means that somebody assembled the file by hand. Other fields are ignored, as CometBFT does.
  *
+ * <p>The same file in Amino JSON has {@code @type} instead of {@code type}, other type names, and the address in bech32.
+ *
  * @param publicKey belongs to the secret
  * @param secret the caller destroys it
  */
 public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secret) {
     private static final FileKind KIND = FileKind.PRIV_VALIDATOR_KEY;
-    private static final String PUBLIC = "Pub";
-    private static final String PRIVATE = "Priv";
+    private static final String AMINO_TYPE = "@type";
     /** Messages may quote a type name. Any other text in this field may be a misplaced secret. */
-    private static final Pattern TYPE_NAME = Pattern.compile("[a-z]{1,20}/(PubKey|PrivKey)[A-Za-z0-9_]{1,20}");
+    private static final Pattern TYPE_NAME = Pattern.compile("([a-z]{1,20}/|/tm\\.)(PubKey|PrivKey)[A-Za-z0-9_]{1,20}");
 
     /** The file for a key; the secret remains the caller's. */
     public PrivValidatorKeyFile(SecretSeed secret) {
@@ -43,38 +44,43 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         JsonFields file = JsonFields.parse(KIND, content);
         rejectOtherFiles(file);
         JsonFields privateKey = file.object("priv_key");
-        String type = privateKey.text("type", "the name of a key type");
+        KeyType type = typeOf(privateKey);
+        if (type == KeyType.SECP256K1 && hasUncompressedKey(file)) {
+            type = KeyType.SECP256K1_ETH_UNCOMPRESSED;
+        }
+        return checked(file, read(privateKey, type));
+    }
+
+    static KeyType typeOf(JsonFields privateKey) throws FileFormatException {
+        String name = privateKey.text(typeField(privateKey), "the name of a key type");
+        return KeyTypeNames.privateType(name).orElseThrow(() -> unsupported(privateKey, name));
+    }
+
+    static PrivValidatorKeyFile read(JsonFields privateKey, KeyType type) throws FileFormatException {
         byte[] value = base64(privateKey, "value");
         try {
-            KeyType known = Arrays.stream(KeyType.values())
-                    .filter(one -> typeName(one, PRIVATE).equals(type))
-                    .findFirst()
-                    .orElseThrow(() -> unsupported(privateKey, type));
-            return checked(
-                    file, known == KeyType.ED25519 ? ed25519(privateKey, value) : other(privateKey, known, value));
+            return type == KeyType.ED25519 ? ed25519(privateKey, value) : other(privateKey, type, value);
         } finally {
             Arrays.fill(value, (byte) 0);
         }
     }
 
-    /** What CometBFT calls the public or private keys of a type. */
-    private static String typeName(KeyType type, String half) {
-        return switch (type) {
-            case ED25519 -> "tendermint/" + half + "KeyEd25519";
-            case SECP256K1 -> "tendermint/" + half + "KeySecp256k1";
-            case BLS12_381 -> "cometbft/" + half + "KeyBls12_381";
-            case ML_DSA_65 -> "cometbft/" + half + "KeyMlDsa65";
-            case SECP256K1_ETH -> "tendermint/" + half + "KeySecp256k1eth";
-            case SECP256K1_ETH_UNCOMPRESSED -> "cometbft/" + half + "KeySecp256k1eth";
-        };
+    private static String typeField(JsonFields key) {
+        return key.has(AMINO_TYPE) ? AMINO_TYPE : "type";
+    }
+
+    /** Older files with an uncompressed secp256k1eth key have the type names of plain secp256k1. */
+    private static boolean hasUncompressedKey(JsonFields file) throws FileFormatException {
+        return base64(file.object("pub_key"), "value").length == KeyType.SECP256K1_ETH_UNCOMPRESSED.publicKeyBytes();
     }
 
     /** Rejects other JSON files from the same directory that people confuse with the key file. */
     private static void rejectOtherFiles(JsonFields file) throws FileFormatException {
+        if (NodeIdentityFile.is(file)) {
+            throw NodeIdentityFile.refusal(KIND, "the validator's priv_validator_key.json");
+        }
         Optional<String> other = Optional.empty();
-        if (file.has("priv_key") && !file.has("pub_key") && !file.has("address")) {
-            other = Optional.of("a node_key.json, by which the node names itself to other nodes");
-        } else if (!file.has("priv_key") && file.has("height") && file.has("step")) {
+        if (!file.has("priv_key") && file.has("height") && file.has("step")) {
             other = Optional.of("the state of a signer, which holds no key");
         } else if (!file.has("priv_key") && (file.isText("key") || file.isText("value"))) {
             other = Optional.of("a single key, perhaps a public one");
@@ -86,13 +92,30 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
 
     /** The file as CometBFT writes it: indented by two spaces, no line break at the end. The caller wipes it. */
     public byte[] encode() {
-        String publicValue =
-                Base64.getEncoder().encodeToString(publicKey.bytes().toByteArray());
-        String head = "{\n  \"address\": \"" + ConsensusAddress.of(publicKey).hex()
-                + "\",\n  \"pub_key\": {\n    \"type\": \""
-                + typeName(publicKey.type(), PUBLIC) + "\",\n    \"value\": \"" + publicValue
-                + "\"\n  },\n  \"priv_key\": {\n    \"type\": \""
-                + typeName(publicKey.type(), PRIVATE) + "\",\n    \"value\": \"";
+        KeyType type = publicKey.type();
+        return encode(
+                ConsensusAddress.of(publicKey).hex(), "type", KeyTypeNames.ofPublic(type), KeyTypeNames.ofPrivate(type));
+    }
+
+    /**
+     * The file in Amino JSON. The caller wipes it.
+     *
+     * @throws IllegalStateException unless this is an Ed25519 key
+     */
+    public byte[] encodeAmino() {
+        secret.requireEd25519();
+        return encode(
+                ConsensusAddress.of(publicKey).bech32(ConsensusAddress.AMINO_PREFIX),
+                AMINO_TYPE,
+                KeyTypeNames.AMINO_PUBLIC,
+                KeyTypeNames.AMINO_PRIVATE);
+    }
+
+    private byte[] encode(String address, String typeField, String publicType, String privateType) {
+        String head = "{\n  \"address\": \"" + address + "\",\n  \"pub_key\": {\n    \"" + typeField + "\": \""
+                + publicType + "\",\n    \"value\": \"" + PublicKeyText.base64(publicKey)
+                + "\"\n  },\n  \"priv_key\": {\n    \"" + typeField + "\": \"" + privateType
+                + "\",\n    \"value\": \"";
         byte[] secretValue = secretValue();
         byte[] secretText = Base64.getEncoder().encode(secretValue);
         Arrays.fill(secretValue, (byte) 0);
@@ -151,9 +174,9 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
     private static FileFormatException unsupported(JsonFields privateKey, String type) {
         String found = TYPE_NAME.matcher(type).matches() ? "a key of type " + type : "a text that names no key type";
         String known = Arrays.stream(KeyType.values())
-                .map(one -> typeName(one, PRIVATE))
+                .map(KeyTypeNames::ofPrivate)
                 .collect(Collectors.joining(", "));
-        return privateKey.error(FileProblem.UNSUPPORTED_KEY, "type", found, "one of " + known);
+        return privateKey.error(FileProblem.UNSUPPORTED_KEY, typeField(privateKey), found, "one of " + known);
     }
 
     private static PrivValidatorKeyFile checked(JsonFields file, PrivValidatorKeyFile key) throws FileFormatException {
@@ -168,16 +191,20 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
 
     private static void checkPublicPart(JsonFields file, ConsensusPublicKey key) throws FileFormatException {
         JsonFields publicKey = file.object("pub_key");
-        String type = typeName(key.type(), PUBLIC);
-        if (!publicKey.text("type", type).equals(type)) {
-            throw publicKey.error(FileProblem.CONTRADICTION, "type", "another type than that of priv_key", type);
+        String field = typeField(publicKey);
+        String type = KeyTypeNames.ofPublic(key.type());
+        if (!KeyTypeNames.publicType(publicKey.text(field, type), key.bytes().size())
+                .equals(Optional.of(key.type()))) {
+            throw publicKey.error(FileProblem.CONTRADICTION, field, "another type than that of priv_key", type);
         }
         if (!ByteString.copyFrom(base64(publicKey, "value")).equals(key.bytes())) {
             throw publicKey.error(
                     FileProblem.CONTRADICTION, "value", "another key", "the public key that belongs to priv_key");
         }
         String address = file.text("address", "40 hexadecimal digits");
-        String computed = ConsensusAddress.of(key).hex();
+        String computed = field.equals(AMINO_TYPE)
+                ? ConsensusAddress.of(key).bech32(ConsensusAddress.AMINO_PREFIX)
+                : ConsensusAddress.of(key).hex();
         if (!address.equalsIgnoreCase(computed)) {
             throw file.error(FileProblem.CONTRADICTION, "address", "another address", computed + ", that of priv_key");
         }

@@ -1,7 +1,13 @@
 package io.raftkms.protocol.files;
 
+import io.raftkms.protocol.KeyType;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.KeyText.Base64Text;
 import java.util.Base64;
 import java.util.HexFormat;
 
@@ -14,10 +20,84 @@ public final class PublicKeyText {
 
     private static final ByteString AMINO_SECP256K1 = ByteString.fromHex("eb5ae98721");
 
+    /** The fields in which answers of nodes and of the Cosmos SDK nest a validator's key. */
+    private static final List<String> WRAPPERS = List.of(
+            "result", "validator_info", "ValidatorInfo", "validator", "consensus_pubkey", "pub_key", "pubkey", "PubKey");
+
+    private static final List<String> VALUES = List.of("public_key", "publicKey", "key", "value");
+    private static final List<String> TYPES = List.of("@type", "type", "key_type", "keyType");
+
     private PublicKeyText() {}
 
+    /**
+     * Reads a key as a user gives it: in hexadecimal, base64 or bech32, or as the JSON that nodes, the Cosmos SDK and
+     * raftkms print.
+     *
+     * @throws IllegalArgumentException with the cause. It never repeats the text, which may be a private key by mistake.
+     */
+    public static ConsensusPublicKey parse(String given) {
+        String text = given.strip();
+        if (!text.startsWith("{")) {
+            return ofText(text);
+        }
+        try {
+            return ofJson(JsonFields.parse(FileKind.PUBLIC_KEY, text.getBytes(StandardCharsets.UTF_8)));
+        } catch (FileFormatException e) {
+            throw new IllegalArgumentException(
+                    e.problem() == FileProblem.MALFORMED
+                            ? "this is not valid JSON; put it in single quotes for the shell"
+                            : "the JSON has no usable public key",
+                    e);
+        }
+    }
+
+    private static ConsensusPublicKey ofJson(JsonFields json) throws FileFormatException {
+        if (json.has("priv_key")) {
+            throw new IllegalArgumentException("the JSON holds a private key; remove it from the shell's history");
+        }
+        Optional<String> inner = WRAPPERS.stream().filter(json::isObject).findFirst();
+        if (inner.isPresent()) {
+            return ofJson(json.object(inner.get()));
+        }
+        String value = json.text(VALUES.stream().filter(json::isText).findFirst().orElse("key"), "a public key");
+        Optional<String> typeField = TYPES.stream().filter(json::isText).findFirst();
+        if (typeField.isEmpty()) {
+            return ofText(value);
+        }
+        ByteString bytes = bytes(value.substring(value.indexOf(':') + 1));
+        KeyType type = KeyTypeNames.publicType(json.text(typeField.get(), "a type"), bytes.size())
+                .orElseThrow(() -> new IllegalArgumentException("the JSON names no type of consensus public key"));
+        return new ConsensusPublicKey(type, bytes);
+    }
+
+    private static ConsensusPublicKey ofText(String text) {
+        Optional<ByteString> amino = Bech32.decode(text).flatMap(Bech32::bytes);
+        if (amino.isPresent()) {
+            return Stream.of(AMINO_ED25519, AMINO_SECP256K1)
+                    .filter(amino.get()::startsWith)
+                    .findFirst()
+                    .map(prefix -> ConsensusPublicKey.ofBytes(amino.get().substring(prefix.size())))
+                    .orElseThrow(() -> new IllegalArgumentException("this bech32 text is no key; an address is not enough"));
+        }
+        int digits = text.indexOf(':') + 1;
+        return ConsensusPublicKey.ofHex(text.substring(0, digits)
+                + HexFormat.of().formatHex(bytes(text.substring(digits)).toByteArray()));
+    }
+
+    private static ByteString bytes(String text) {
+        byte[] ascii = text.getBytes(StandardCharsets.UTF_8);
+        String digits = text.startsWith("0x") ? text.substring(2) : text;
+        if (digits.length() % 2 == 0 && digits.chars().allMatch(HexFormat::isHexDigit)) {
+            return ByteString.copyFrom(HexFormat.of().parseHex(digits));
+        }
+        return Base64Text.decode(ascii)
+                .map(ByteString::copyFrom)
+                .orElseThrow(() -> new IllegalArgumentException("this is neither hexadecimal nor base64"));
+    }
+
+    /** Upper-case hexadecimal, after the key's {@link ConsensusPublicKey#typePrefix}. */
     public static String hex(ConsensusPublicKey key) {
-        return HexFormat.of().withUpperCase().formatHex(key.bytes().toByteArray());
+        return key.typePrefix() + HexFormat.of().withUpperCase().formatHex(key.bytes().toByteArray());
     }
 
     /** Base64, as in {@code priv_validator_key.json} and genesis files. */
@@ -27,14 +107,7 @@ public final class PublicKeyText {
 
     /** The JSON object that Cosmos SDK commands such as {@code create-validator} take. */
     public static String cosmosJson(ConsensusPublicKey key) {
-        String type = switch (key.type()) {
-            case ED25519 -> "ed25519";
-            case SECP256K1, SECP256K1_ETH_UNCOMPRESSED -> "secp256k1";
-            case SECP256K1_ETH -> "secp256k1eth";
-            case BLS12_381 -> "bls12_381";
-            case ML_DSA_65 -> "mldsa65";
-        };
-        return "{\"@type\":\"/cosmos.crypto." + type + ".PubKey\",\"key\":\"" + base64(key) + "\"}";
+        return "{\"@type\":\"" + KeyTypeNames.ofCosmos(key.type()) + "\",\"key\":\"" + base64(key) + "\"}";
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.raftkms.protocol.files;
 
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -37,6 +39,10 @@ public sealed interface StateFile {
      */
     static StateFile parse(byte[] content) throws FileFormatException {
         JsonFields file = JsonFields.parse(FileKind.STATE, content);
+        if (NodeIdentityFile.is(file) || HorcruxShardFile.isShard(content)) {
+            String found = NodeIdentityFile.is(file) ? NodeIdentityFile.FOUND : "a shard of Horcrux";
+            throw file.error(FileProblem.OTHER_KIND, "", found, "a state file, with height, round and step");
+        }
         if (file.has("priv_key")) {
             throw file.error(
                     FileProblem.UNKNOWN_FIELD,
@@ -69,7 +75,8 @@ public sealed interface StateFile {
     /**
      * CometBFT's {@code priv_validator_state.json}: height as a quoted number, round and step (0-3) as plain numbers
      * (up to v0.33 the round is quoted), signature in base64 and sign bytes in hexadecimal, both absent until something
-     * was signed. Parsed strictly, so that a mistake from manual editing is found before the file becomes a mark.
+     * was signed. Parsed strictly, so that a mistake from manual editing is found before the file becomes a mark. In
+     * Amino JSON the round is quoted, and the sign bytes are in base64.
      *
      * @param at the last signed position
      * @param last what was signed there, if the file contains it
@@ -136,7 +143,15 @@ public sealed interface StateFile {
                     .orElseThrow(() ->
                             file.bad("signature", "the text " + PrintableText.quote(signature), "base64, not empty"));
             String signBytes = file.text("signbytes", "hexadecimal digits");
-            return Optional.of(new Signed(hex(file, signBytes), signatureBytes));
+            Optional<ByteString> amino = file.isText("round") ? aminoSignBytes(signBytes) : Optional.empty();
+            return Optional.of(new Signed(amino.isPresent() ? amino.get() : hex(file, signBytes), signatureBytes));
+        }
+
+        /** Hexadecimal digits are base64 too, but never that of a vote or a proposal. */
+        private static Optional<ByteString> aminoSignBytes(String text) {
+            return Base64Text.decode(text.getBytes(StandardCharsets.UTF_8))
+                    .map(ByteString::copyFrom)
+                    .filter(bytes -> CanonicalMessage.parse(bytes).isPresent());
         }
 
         /** CometBFT writes upper-case digits and reads both cases. */
@@ -166,13 +181,22 @@ public sealed interface StateFile {
 
         /** The file as CometBFT writes it: same field order, indented by two spaces, no line break at the end. */
         public byte[] encode() {
+            return encode("", HexFormat.of().withUpperCase()::formatHex);
+        }
+
+        /** The file in Amino JSON. */
+        public byte[] encodeAmino() {
+            return encode("\"", Base64.getEncoder()::encodeToString);
+        }
+
+        private byte[] encode(String roundQuote, Function<byte[], String> asText) {
             StringBuilder text = new StringBuilder();
             text.append("{\n  \"height\": \"").append(at.height()).append('"');
-            text.append(",\n  \"round\": ").append(at.round());
+            text.append(",\n  \"round\": ").append(roundQuote + at.round() + roundQuote);
             text.append(",\n  \"step\": ").append(at.step().number());
             last.ifPresent(signed -> {
                 String signature = Base64.getEncoder().encodeToString(signed.signature.toByteArray());
-                String signBytes = HexFormat.of().withUpperCase().formatHex(signed.signBytes.toByteArray());
+                String signBytes = asText.apply(signed.signBytes.toByteArray());
                 text.append(",\n  \"signature\": \"").append(signature).append('"');
                 text.append(",\n  \"signbytes\": \"").append(signBytes).append('"');
             });
