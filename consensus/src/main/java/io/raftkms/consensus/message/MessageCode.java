@@ -241,8 +241,9 @@ public enum MessageCode {
     KEY_OTHER_KIND(
             1212,
             ExitCode.KEY,
-            "Share instead of a key, or the reverse",
-            "The file has a share where a whole key is needed, or a whole key or a shard of Horcrux where a share is needed.",
+            "Another kind of key file",
+            "The file has a share where a whole key is needed, a whole key or a shard of Horcrux where a share is needed, or"
+                    + " only the identity of a connection.",
             "A whole key belongs under [[providers.softsign]], and a share under [[providers.threshold]]. `raftkms softsign"
                     + " split`, `import` and `combine` make one from the other: docs/threshold.md."),
     SHARES_NOT_COMBINED(

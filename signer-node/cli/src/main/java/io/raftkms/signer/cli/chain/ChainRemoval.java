@@ -46,7 +46,7 @@ final class ChainRemoval {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Write the state as filepv (CometBFT's priv_validator_state.json; the default) or tmkms.")
+            description = "Write the state as filepv (CometBFT's priv_validator_state.json; the default), amino (the same for gno.land) or tmkms.")
     private String format = ExportFormat.FILEPV.toString();
 
     @Option(names = "--yes", description = "Seal the key without asking.")
@@ -87,7 +87,7 @@ final class ChainRemoval {
                 ExportFormat.named(format)
                         .filter(ExportFormat::readByOtherSigners)
                         .isPresent(),
-                "--format is filepv or tmkms, not " + format);
+                "--format is filepv, amino or tmkms, not " + format);
     }
 
     /** Checks where the state will be written, and asks before a key that can sign is sealed. */

@@ -16,10 +16,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The chains in the home of a Horcrux 3 cosigner, for {@code chain add --from}: one for each key file. Horcrux does not record
- * which node is on which chain, so the nodes are taken only from a home with one chain.
+ * The chains in the home of a Horcrux cosigner, for {@code chain add --from}: one for each key file. Horcrux 3 does not record
+ * which node is on which chain, so the nodes are taken only from a home with one chain. A home of Horcrux 2 has one chain.
  *
- * <p>Of config.yaml, only four plain values are needed. They are read line by line, in the form in which Horcrux writes them.
+ * <p>Of config.yaml, only a few plain values are needed. They are read line by line, in the form in which Horcrux writes them.
  */
 final class HorcruxChains {
     static final String CONFIGURATION = "config.yaml";
@@ -47,13 +47,19 @@ final class HorcruxChains {
 
     /** @param split splits the keys of a Horcrux in single-signer mode; null to keep them whole */
     List<IncomingChain> chains(Integer split) {
-        if (values("signMode").isEmpty()) {
-            throw bad("it has no signMode, so it is not the configuration of Horcrux 3");
+        boolean v2 = values("signMode").isEmpty();
+        if (v2 && values("chain-id").size() != 1) {
+            throw bad("it has neither the signMode of Horcrux 3 nor the chain-id of Horcrux 2");
         }
-        boolean shards = !values("signMode").contains("single");
-        Integer threshold = shards ? Integer.valueOf(threshold()) : split;
+        boolean shards = v2 ? !values("threshold").isEmpty() : !values("signMode").contains("single");
+        Integer threshold = shards ? Integer.valueOf(threshold(v2 ? "cosigner" : "thresholdMode")) : split;
         if (split != null && !split.equals(threshold)) {
             throw bad("its threshold is " + threshold + ", and shards cannot get another one: leave out --threshold");
+        }
+        if (v2) {
+            Path key = path("key-file", shards ? "share.json" : "priv_validator_key.json");
+            List<String> nodes = values("priv-val-addr");
+            return List.of(chain(values("chain-id").get(0), key, threshold, nodes, notes(shards, nodes)));
         }
         String suffix = shards ? SHARD : WHOLE_KEY;
         List<Path> keys = keyFiles(suffix);
@@ -62,21 +68,36 @@ final class HorcruxChains {
         for (Path key : keys) {
             String name = key.getFileName().toString();
             String id = name.substring(0, name.length() - suffix.length());
-            List<String> own = keys.size() == 1 ? nodes : List.of();
-            List<Path> stateFiles = Stream.of("_priv_validator_state.json", "_share_sign_state.json")
-                    .map(end -> home.resolve("state").resolve(id + end))
-                    .filter(Files::exists)
-                    .toList();
-            chains.add(new IncomingChain(
-                    id,
-                    () -> GivenKey.ofFile(key, threshold),
-                    IncomingChain.withNodes(
-                            id, own.stream().filter(node -> !isSocket(node)).toList()),
-                    own.stream().filter(HorcruxChains::isSocket).toList(),
-                    stateFiles,
-                    notes(shards, nodes)));
+            chains.add(chain(id, key, threshold, keys.size() == 1 ? nodes : List.of(), notes(shards, nodes)));
         }
         return chains;
+    }
+
+    private IncomingChain chain(String id, Path key, Integer threshold, List<String> nodes, List<String> notes) {
+        List<Path> stateFiles = Stream.of("_priv_validator_state.json", "_share_sign_state.json")
+                .map(end -> resolve("state/" + id + end, "chain-id"))
+                .filter(Files::exists)
+                .toList();
+        return new IncomingChain(
+                id,
+                () -> GivenKey.ofFile(key, threshold),
+                IncomingChain.withNodes(
+                        id, nodes.stream().filter(node -> !isSocket(node)).toList()),
+                nodes.stream().filter(HorcruxChains::isSocket).toList(),
+                stateFiles,
+                notes);
+    }
+
+    private Path path(String key, String otherwise) {
+        return resolve(values(key).stream().findFirst().orElse(otherwise), key);
+    }
+
+    private Path resolve(String path, String key) {
+        try {
+            return home.resolve(path);
+        } catch (InvalidPathException e) {
+            throw bad(key + " is not a path");
+        }
     }
 
     private static List<String> notes(boolean shards, List<String> nodes) {
@@ -92,21 +113,16 @@ final class HorcruxChains {
         return notes;
     }
 
-    private int threshold() {
+    private int threshold(String section) {
         List<String> values = values("threshold");
         if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
-            throw bad("it needs one line \"threshold: T\" under thresholdMode, with a T of at least 2");
+            throw bad("it needs one line \"threshold: T\" under " + section + ", with a T of at least 2");
         }
         return Integer.parseInt(values.get(0));
     }
 
     private List<Path> keyFiles(String suffix) {
-        Path directory;
-        try {
-            directory = home.resolve(values("keyDir").stream().findFirst().orElse(""));
-        } catch (InvalidPathException e) {
-            throw bad("keyDir is not a path");
-        }
+        Path directory = path("keyDir", "");
         try (Stream<Path> files = Files.list(directory)) {
             List<Path> keys = files.filter(one -> one.getFileName().toString().endsWith(suffix))
                     .sorted()

@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.chain;
 
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.Environment;
@@ -29,7 +30,8 @@ public final class KeyOptions {
             names = "--public-key",
             paramLabel = "KEY",
             description =
-                    "Send nothing, and name a key that a member already has, in a device or as a share; in hex or base64.")
+                    "Send nothing, and name a key that a member already has, in a device or as a share; "
+                            + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(
@@ -83,7 +85,7 @@ public final class KeyOptions {
         require(file == null || publicKey == null, "give either --key or --public-key");
         checkThreshold();
         if (publicKey != null) {
-            return GivenKey.typed(parsedPublicKey(), form);
+            return GivenKey.typed(PublicKeyArgument.parse(spec, publicKey), form);
         }
         boolean piped = file.toString().equals("-");
         require(
@@ -96,21 +98,6 @@ public final class KeyOptions {
         require(
                 threshold == null || (threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX),
                 "--threshold is 2 to " + KeyShare.HIGHEST_INDEX);
-    }
-
-    /** No message repeats the text, which may be a private key by mistake. */
-    private ConsensusPublicKey parsedPublicKey() {
-        String text = publicKey.strip();
-        try {
-            return ConsensusPublicKey.ofHex(
-                    text.matches("[0-9A-Fa-f]+")
-                            ? text
-                            : HexFormat.of().formatHex(Base64.getDecoder().decode(text)));
-        } catch (IllegalArgumentException e) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--public-key is a public key in hexadecimal or base64, as raftkms softsign show prints it");
-        }
     }
 
     private void require(boolean holds, String otherwise) {

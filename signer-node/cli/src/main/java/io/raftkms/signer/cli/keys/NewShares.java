@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.keys;
 
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -79,19 +80,15 @@ public final class NewShares {
     /**
      * Reads the value of {@code --public-key}.
      *
-     * @throws ParameterException if it is not an Ed25519 public key in hexadecimal or base64
+     * @throws ParameterException if it is not an Ed25519 public key
      */
     public ConsensusPublicKey publicKey(String text) {
-        if (text.matches("[0-9A-Fa-f]{64}")) {
-            return ConsensusPublicKey.ofHex(text);
+        ConsensusPublicKey key = PublicKeyArgument.parse(spec, text);
+        if (key.type() != KeyType.ED25519) {
+            throw new ParameterException(
+                    spec.commandLine(), "--public-key is a " + key.type() + " key, and only Ed25519 keys have shares");
         }
-        if (text.matches("[A-Za-z0-9+/]{43}=")) {
-            return new ConsensusPublicKey(
-                    KeyType.ED25519, ByteString.copyFrom(Base64.getDecoder().decode(text)));
-        }
-        throw new ParameterException(
-                spec.commandLine(),
-                "--public-key is an Ed25519 public key in hexadecimal or base64, as raftkms softsign show prints it");
+        return key;
     }
 
     /** Null if the shares are not to be encrypted. */

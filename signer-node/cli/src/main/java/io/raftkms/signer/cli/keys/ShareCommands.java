@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.keys;
 
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -165,7 +166,7 @@ final class ShareCommands {
                 required = true,
                 paramLabel = "KEY",
                 description =
-                        "The key's public key, in hexadecimal or base64; `softsign show` prints it from any share.")
+                        "The key's public key, " + PublicKeyArgument.FORMS + "; `softsign show` prints it from any share.")
         private String publicKey;
 
         @Mixin

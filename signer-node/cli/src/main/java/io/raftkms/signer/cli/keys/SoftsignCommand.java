@@ -188,6 +188,12 @@ public final class SoftsignCommand extends CommandGroup {
         private Form format;
 
         @Option(
+                names = "--algorithm",
+                description = "Set the key's type if IN holds only the 32 bytes of the private key, in base64 or hexadecimal:"
+                        + " ${COMPLETION-CANDIDATES}. Without it, such a key is an ed25519 key.")
+        private KeyType algorithm;
+
+        @Option(
                 names = "--threshold",
                 paramLabel = "T",
                 description = "For a shard of Horcrux: how many shards sign together, as in its config.yaml.")
@@ -219,7 +225,8 @@ public final class SoftsignCommand extends CommandGroup {
                 exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the share"));
                 return 0;
             }
-            try (SecretSeed seed = files().readToImport(in, format == Form.HEX)) {
+            try (SecretSeed seed =
+                    algorithm == null ? files().readToImport(in, format == Form.HEX) : files().readToImport(in, algorithm)) {
                 require(
                         threshold == null && !shares.encrypted(),
                         in + " has a whole key, and --threshold, --encrypt and --passphrase-file are for a share; see"
@@ -239,6 +246,7 @@ public final class SoftsignCommand extends CommandGroup {
             require(
                     threshold != null || content != Content.SHARD,
                     in + " is a shard of Horcrux: give --threshold, as in its config.yaml");
+            require(algorithm == null || algorithm == KeyType.ED25519, in + " is a share, and only ed25519 keys have shares");
             require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
             output.print(
                     "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"
@@ -257,6 +265,23 @@ public final class SoftsignCommand extends CommandGroup {
                         + " data/priv_validator_state.json with the file from there."
             })
     public static final class ExportCommand extends BaseCommand {
+        /** The forms that OUT may get. */
+        enum Form {
+            JSON,
+            AMINO;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        @Option(
+                names = {"-f", "--format"},
+                defaultValue = "json",
+                description = "Write OUT as ${DEFAULT-VALUE} for CometBFT (the default), or as amino for gno.land.")
+        private Form format;
+
         @Mixin
         private KeyOutput output;
 
@@ -275,7 +300,10 @@ public final class SoftsignCommand extends CommandGroup {
             output.requireUsablePrefix();
             try (SecretSeed seed = files().readAnyForm(in)) {
                 PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed.publicKey(), seed);
-                byte[] content = key.encode();
+                require(
+                        format != Form.AMINO || seed.type() == KeyType.ED25519,
+                        "--format amino is only for ed25519 keys, and this is a " + seed.type() + " key");
+                byte[] content = format == Form.AMINO ? key.encodeAmino() : key.encode();
                 try {
                     SecretFile.ofThisProcess().create(out, content);
                 } finally {
@@ -453,7 +481,7 @@ public final class SoftsignCommand extends CommandGroup {
                 names = "--prefix",
                 defaultValue = "cosmos",
                 paramLabel = "PREFIX",
-                description = "The chain's address prefix, as cosmos or osmo (default: ${DEFAULT-VALUE}).")
+                description = "The chain's address prefix, as cosmos or osmo, or g for gno.land (default: ${DEFAULT-VALUE}).")
         private String prefix;
 
         @Option(names = "--json", description = "Prints one JSON object.")
@@ -515,6 +543,9 @@ public final class SoftsignCommand extends CommandGroup {
                 out.println("            " + PublicKeyText.cosmosJson(key));
                 out.println("address     " + address.hex());
                 out.println("            " + address.bech32(addressPrefix()));
+                if (key.type().onSecp256k1() && key.type() != KeyType.SECP256K1) {
+                    out.println("            0x" + address.hex().toLowerCase(Locale.ROOT));
+                }
             }
             out.flush();
         }
@@ -552,7 +583,7 @@ public final class SoftsignCommand extends CommandGroup {
             if (chain.endsWith(SUFFIX + "pub")) {
                 return chain.substring(0, chain.length() - "pub".length());
             }
-            return chain.endsWith(SUFFIX) ? chain : chain + SUFFIX;
+            return chain.endsWith(SUFFIX) || chain.equals(ConsensusAddress.AMINO_PREFIX) ? chain : chain + SUFFIX;
         }
     }
 }

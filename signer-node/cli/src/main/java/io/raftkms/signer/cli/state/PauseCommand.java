@@ -41,7 +41,7 @@ public final class PauseCommand extends KeysCommand {
     protected PauseReport ask(MemberConnection connection) {
         return connection.onLeader(
                 AdminRoute.PAUSE,
-                new PauseRequest(chainId, publicKey, atHeight),
+                new PauseRequest(chainId, publicKey(), atHeight),
                 file -> "raftkms pause -c " + file + arguments()
                         + (atHeight == null ? "" : " --at-height " + atHeight));
     }

@@ -1,12 +1,15 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.PauseReport;
 import java.io.PrintWriter;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** {@code raftkms pause} and {@code resume}. */
 final class PauseCommands {
@@ -20,17 +23,25 @@ final class PauseCommands {
                 description = "The chain; default: every enrolled key.")
         protected String chainId;
 
-        @Option(names = "--public-key", paramLabel = "HEX", description = "One key of the chain; default: all of them.")
-        protected String publicKey;
+        @Option(names = "--public-key", paramLabel = "KEY", description = "One key of the chain, " + PublicKeyArgument.FORMS + "; default: all of them.")
+        private String publicKey;
+
+        @Spec
+        private CommandSpec command;
 
         KeysCommand(Environment environment) {
             super(environment);
         }
 
+        /** Null if the option was not given. */
+        final String publicKey() {
+            return PublicKeyArgument.toChoose(command, publicKey);
+        }
+
         /** The same options as command line arguments, to run the command on another member. */
         final String arguments() {
             return (chainId == null ? "" : " --chain-id " + Text.shellWord(chainId))
-                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey));
+                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey()));
         }
 
         @Override

@@ -30,7 +30,7 @@ public final class ResumeCommand extends KeysCommand {
     protected PauseReport ask(MemberConnection connection) {
         return connection.onLeader(
                 AdminRoute.RESUME,
-                new ResumeRequest(chainId, publicKey),
+                new ResumeRequest(chainId, publicKey()),
                 file -> "raftkms resume -c " + file + arguments());
     }
 }

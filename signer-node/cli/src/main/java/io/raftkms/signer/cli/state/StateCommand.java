@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.signer.cli.console.PublicKeyArgument;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
@@ -496,13 +499,16 @@ public final class StateCommand extends CommandGroup {
 
     /** {@code --chain-id} and {@code --public-key}, for commands that work on one key. */
     static final class KeyOption {
+        @Spec(Spec.Target.MIXEE)
+        private CommandSpec spec;
+
         @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain.")
         private String chainId;
 
         @Option(
                 names = "--public-key",
-                paramLabel = "HEX",
-                description = "Which key, where the chain has several; `raftkms softsign show` prints it.")
+                paramLabel = "KEY",
+                description = "Which key, where the chain has several, " + PublicKeyArgument.FORMS + "; `raftkms softsign show` prints it.")
         private String publicKey;
 
         /** For a command that names its key in another way. */
@@ -532,7 +538,7 @@ public final class StateCommand extends CommandGroup {
 
         /** Null if the option was not given, which is enough for a chain with one key. */
         String publicKey() {
-            return publicKey;
+            return PublicKeyArgument.toChoose(spec, publicKey);
         }
 
         /** The key in a ledger; empty if it is not enrolled, or if the options fit several keys. */
@@ -541,7 +547,7 @@ public final class StateCommand extends CommandGroup {
                     .filter(one -> one.chainId().equals(chainId))
                     .filter(one -> publicKey == null
                             ? !one.state().equals("sealed")
-                            : one.publicKey().equalsIgnoreCase(publicKey))
+                            : one.publicKey().equalsIgnoreCase(publicKey()))
                     .toList();
             return meant.size() == 1 ? Optional.of(meant.get(0)) : Optional.empty();
         }
@@ -549,7 +555,7 @@ public final class StateCommand extends CommandGroup {
         /** The same options as command line arguments, to run the command on another member. */
         String arguments() {
             return " --chain-id " + Text.shellWord(chainId)
-                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey));
+                    + (publicKey == null ? "" : " --public-key " + Text.shellWord(publicKey()));
         }
     }
 }

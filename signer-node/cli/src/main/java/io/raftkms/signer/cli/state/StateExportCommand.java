@@ -69,8 +69,8 @@ final class StateExportCommand extends BaseCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "filepv (CometBFT's priv_validator_state.json), tmkms, or bundle (signed, all keys);"
-                    + " filepv with --final, else bundle.")
+            description = "filepv (CometBFT's priv_validator_state.json), amino (the same for gno.land), tmkms,"
+                    + " or bundle (signed, all keys); filepv with --final, else bundle.")
     private String format;
 
     @Option(names = "--final", description = "First seal the key for good: it can no longer sign here.")
@@ -224,7 +224,10 @@ final class StateExportCommand extends BaseCommand {
                         ? "the key " + ConsensusPublicKey.brief(report.publicKey())
                                 + " is sealed: it can no longer sign here"
                         : "the key can still sign here: do not use the file for another signer");
-        if (report.sealed() && report.format().equals(ExportFormat.FILEPV.toString())) {
+        if (report.sealed()
+                && ExportFormat.named(report.format())
+                        .filter(ExportFormat::isNodeFile)
+                        .isPresent()) {
             to.println(
                     "Replace the node's data/priv_validator_state.json with this file before the node gets the key: its own"
                             + " file is outdated, and with that one it can double-sign.");

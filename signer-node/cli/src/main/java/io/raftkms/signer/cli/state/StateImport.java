@@ -1,5 +1,6 @@
 package io.raftkms.signer.cli.state;
 
+import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -239,7 +240,7 @@ public final class StateImport {
         question.require("stopped", "Type \"stopped\" if the old signer is stopped for good: ", "\"stopped\"");
     }
 
-    /** The time since the last signature in the file; empty if the file does not contain it. */
+    /** The time since the last signature in the file; empty if the file does not contain it, or the vote has no time. */
     private Optional<Duration> age(byte[] content) {
         try {
             return StateFile.parse(content)
@@ -254,7 +255,7 @@ public final class StateImport {
 
     private static Optional<Instant> time(CanonicalMessage message) {
         if (message instanceof CanonicalVote vote) {
-            return Optional.of(vote.timestamp());
+            return Optional.of(vote.timestamp()).filter(time -> !time.equals(GoTime.ZERO));
         }
         return message instanceof CanonicalProposal proposal ? Optional.of(proposal.timestamp()) : Optional.empty();
     }

@@ -177,7 +177,7 @@ public final class ExportCommands implements RouteGroup {
                 .key(key)
                 .flatMap(state -> state.recent().at(state.mark()))
                 .map(Reservation::signBytes);
-        return format == ExportFormat.FILEPV && bytes.isPresent()
+        return format.isNodeFile() && bytes.isPresent()
                 ? sign(key, bytes.get(), "nothing was sealed")
                 : CompletableFuture.completedFuture(ByteString.EMPTY);
     }
@@ -196,16 +196,16 @@ public final class ExportCommands implements RouteGroup {
             return CompletableFuture.completedFuture(report(key, format, file, already, file.tmkms()));
         }
         if (file.signBytes().isEmpty()) {
-            return CompletableFuture.completedFuture(report(key, format, file, already, file.filePv(Optional.empty())));
+            return CompletableFuture.completedFuture(report(key, format, file, already, file.nodeFile(format, Optional.empty())));
         }
         ByteString bytes = file.signBytes().get();
         return sign(key, bytes, "the key is sealed now; the same command gives the file later")
-                .thenApply(signature -> report(key, format, file, already, proven(key, file, signature)));
+                .thenApply(signature -> report(key, format, file, already, proven(key, format, file, signature)));
     }
 
     /** Reads the file back as the next signer would, before it leaves. */
-    private static byte[] proven(KeyId key, SealedFile file, ByteString signature) {
-        byte[] content = file.filePv(Optional.of(signature));
+    private static byte[] proven(KeyId key, ExportFormat format, SealedFile file, ByteString signature) {
+        byte[] content = file.nodeFile(format, Optional.of(signature));
         try {
             ImportedState read =
                     ImportedState.of(PrivValidatorStateFile.parse(content), key.chainId(), key.publicKey());

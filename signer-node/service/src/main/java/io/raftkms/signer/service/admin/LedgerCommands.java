@@ -155,8 +155,8 @@ public final class LedgerCommands implements RouteGroup {
         Optional<KeyState> state = member.ledger().key(key);
         Command command;
         if (state.isPresent() && state.get().sealed()) {
-            // The export for tmkms can name a position above the seal, at which nobody has signed.
-            Enrolment.Floor floor = SealedFile.of(state.get()).isExportForTmkms(request.file())
+            // An export can be read as a position above the seal, at which nobody has signed.
+            Enrolment.Floor floor = SealedFile.of(state.get()).isUnusedExport(request.file())
                     ? new Enrolment.Floor(state.get().mark(), Optional.empty())
                     : judged.floor();
             command = new Command.Unseal(key, floor, request.neverUsedElsewhere());

@@ -104,11 +104,9 @@ public final class RecoveryCommands implements RouteGroup {
     }
 
     private static RequestedKey wanted(RecoverRequest.Key key) {
-        KeyType type = Arrays.stream(KeyType.values())
-                .filter(one -> one.wireName().equals(key.keyType()))
-                .findFirst()
+        KeyType type = KeyType.named(key.keyType())
                 .orElseThrow(() -> new IllegalArgumentException("no key type is " + key.keyType()));
-        ByteString bytes = ByteString.copyFrom(HexFormat.of().parseHex(key.publicKey()));
+        ByteString bytes = ConsensusPublicKey.ofHex(key.publicKey()).bytes();
         HeightRoundStep floor = key.floorWithin() == null
                 ? HeightRoundStep.endOf(key.floorHeight())
                 : PositionText.read(key.floorWithin())

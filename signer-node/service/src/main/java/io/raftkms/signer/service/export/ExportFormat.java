@@ -11,7 +11,9 @@ public enum ExportFormat {
     FILEPV(true),
     TMKMS(true),
     /** A signed copy of the whole ledger. */
-    BUNDLE(false);
+    BUNDLE(false),
+    /** As {@link #FILEPV}, in Amino JSON. */
+    AMINO(true);
 
     private final boolean read;
 
@@ -22,6 +24,11 @@ public enum ExportFormat {
     /** Whether another signer can continue from the file directly. Such a file may only exist for a sealed key. */
     public boolean readByOtherSigners() {
         return read;
+    }
+
+    /** Whether this is a node's priv_validator_state.json, which contains the last signature. */
+    public boolean isNodeFile() {
+        return this == FILEPV || this == AMINO;
     }
 
     public static Optional<ExportFormat> named(String name) {

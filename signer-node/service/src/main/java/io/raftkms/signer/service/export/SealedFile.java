@@ -55,12 +55,21 @@ public final class SealedFile {
      * @param signature signature of {@link #signBytes}; must be present exactly if they are
      */
     public byte[] filePv(Optional<ByteString> signature) {
+        return stateFile(signature).encode();
+    }
+
+    /** As {@link #filePv}, in one of the formats of {@link ExportFormat#isNodeFile}. */
+    public byte[] nodeFile(ExportFormat format, Optional<ByteString> signature) {
+        return format == ExportFormat.AMINO ? stateFile(signature).encodeAmino() : filePv(signature);
+    }
+
+    private PrivValidatorStateFile stateFile(Optional<ByteString> signature) {
         if (signature.isPresent() != signBytes.isPresent()) {
             throw new IllegalArgumentException("sign bytes and their signature leave together");
         }
         Optional<PrivValidatorStateFile.Signed> last =
                 signature.map(bytes -> new PrivValidatorStateFile.Signed(signBytes.orElseThrow(), bytes));
-        return new PrivValidatorStateFile(at, last).encode();
+        return new PrivValidatorStateFile(at, last);
     }
 
     public byte[] tmkms() {
@@ -73,10 +82,17 @@ public final class SealedFile {
                 .encode();
     }
 
-    /** Whether a state file says the same as {@link #tmkms}, in whatever layout: then tmkms has signed nothing since. */
-    public boolean isExportForTmkms(byte[] file) {
+    /**
+     * Whether a state file is, in whatever layout, one of the exports that can be read as a position above the seal. Its
+     * signer has then signed nothing since. These are {@link #tmkms}, and Amino JSON without a signature, which looks
+     * like a file of tmkms.
+     */
+    public boolean isUnusedExport(byte[] file) {
         try {
-            return StateFile.parse(file).equals(StateFile.parse(tmkms()));
+            StateFile given = StateFile.parse(file);
+            return given.equals(StateFile.parse(tmkms()))
+                    || (signBytes.isEmpty()
+                            && given.equals(StateFile.parse(nodeFile(ExportFormat.AMINO, Optional.empty()))));
         } catch (FileFormatException another) {
             return false;
         }

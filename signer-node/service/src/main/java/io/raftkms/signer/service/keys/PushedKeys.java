@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.keys;
 
+import io.raftkms.protocol.KeyType;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.MessageCode;
@@ -356,6 +357,8 @@ public final class PushedKeys {
     }
 
     private static Path file(Configuration configuration, ConsensusPublicKey key, String suffix) {
-        return directory(configuration).resolve(ConsensusAddress.of(key).hex() + suffix);
+        // Both forms of a secp256k1eth key have the same address.
+        String form = key.type() == KeyType.SECP256K1_ETH ? "-compressed" : "";
+        return directory(configuration).resolve(ConsensusAddress.of(key).hex() + form + suffix);
     }
 }

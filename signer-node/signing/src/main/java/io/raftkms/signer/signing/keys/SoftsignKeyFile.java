@@ -1,5 +1,7 @@
 package io.raftkms.signer.signing.keys;
 
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ImportedKey;
@@ -68,6 +70,18 @@ public final class SoftsignKeyFile {
     public SecretSeed readToImport(Path file, boolean hexIsPrivate) throws KeyFaultException {
         return read(
                 file, FileKind.CONSENSUS_KEY, Optional.empty(), content -> ImportedKey.parse(content, hexIsPrivate));
+    }
+
+    /** Likewise, for a key whose type the user has named. */
+    public SecretSeed readToImport(Path file, KeyType type) throws KeyFaultException {
+        SecretSeed seed =
+                read(file, FileKind.CONSENSUS_KEY, Optional.empty(), content -> ImportedKey.parse(content, type));
+        try {
+            // An encrypted file has not been checked yet.
+            return ImportedKey.requireType(seed, type);
+        } catch (FileFormatException e) {
+            throw KeyFaultException.of(file, e);
+        }
     }
 
     /** As {@link #read}, but does not check who else has access. For comparing the key with other keys. */
