@@ -1,6 +1,23 @@
 package io.raftkms.protocol.network;
 
-/** The nodes of Celestia. */
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.privval.CelestiaPayload;
+import io.raftkms.protocol.privval.Fields;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.PrivvalRequest.RawBytes;
+import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.signbytes.RawBytesGuard;
+import io.raftkms.protocol.signbytes.SignBytes;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Celestia (celestia-core v0.40.8, since celestia-app v6) signs votes and proposals as upstream does. With tag 9 its nodes ask
+ * for raw bytes (CIP-40), which are signed behind a fixed text, with their chain id and their kind.
+ */
 record Celestia() implements Network {
     @Override
     public String name() {
@@ -18,7 +35,90 @@ record Celestia() implements Network {
     }
 
     @Override
+    public String setting() {
+        return "raw_bytes = true or " + Network.super.setting();
+    }
+
+    @Override
+    public Optional<String> addressPrefix(String chainId) {
+        return Optional.of("celestiavalcons");
+    }
+
+    @Override
     public boolean hasChainId(String chainId) {
-        return chainId.equals("celestia") || chainId.matches("(mocha|arabica)-[0-9]+");
+        return chainId.matches("celestia|(mocha|arabica)-[0-9]+");
+    }
+
+    @Override
+    public boolean isShownBy(PrivvalRequest message) {
+        return message instanceof RawBytes raw
+                && RequestCodec.celestia(raw)
+                        .filter(request -> !request.uniqueId().isEmpty())
+                        .isPresent();
+    }
+
+    @Override
+    public PrivvalRequest read(PrivvalRequest message, String chainId) {
+        return message instanceof RawBytes raw
+                ? RequestCodec.celestia(raw).<PrivvalRequest>map(known -> known).orElse(raw)
+                : message;
+    }
+
+    @Override
+    public List<String> kinds() {
+        return Arrays.stream(CelestiaPayload.values()).map(CelestiaPayload::uniqueId).toList();
+    }
+
+    @Override
+    public Optional<String> fault(SignRawBytes request) {
+        return CelestiaPayload.of(request.uniqueId())
+                .fault(request.rawBytes())
+                .or(() -> RawBytesGuard.looksCanonical(signBytes(request))
+                        ? Optional.of("could be read as a protobuf message")
+                        : Optional.empty());
+    }
+
+    @Override
+    public ByteString signBytes(SignRawBytes request) {
+        return SignBytes.celestiaRawBytes(request.chainId(), request.rawBytes(), request.uniqueId());
+    }
+
+    @Override
+    public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
+        if (!signBytes.startsWith(SignBytes.CELESTIA_DOMAIN)) {
+            return Optional.empty();
+        }
+        try {
+            ByteString body = signBytes.substring(SignBytes.CELESTIA_DOMAIN.size()).newCodedInput().readBytes();
+            return RequestCodec.celestia(new RawBytes(body))
+                    .filter(request -> request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
+        } catch (IOException | IllegalArgumentException otherBytes) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public SimulatedNode node() {
+        return new Node();
+    }
+
+    private record Node() implements SimulatedNode {
+        @Override
+        public List<SignRawBytes> extras(String chainId, long height) {
+            return List.of(compactBlock(chainId, height));
+        }
+
+        @Override
+        public List<PrivvalRequest.OfChain> forbidden(String chainId, long height) {
+            return List.of(
+                    new SignRawBytes(chainId, compactBlock(chainId, height).rawBytes(), "unknown"),
+                    compactBlock(chainId + "-not", height));
+        }
+
+        private static SignRawBytes compactBlock(String chainId, long height) {
+            ByteString message = Fields.of(1, ByteString.copyFromUtf8("block " + height));
+            ByteString length = ByteString.copyFrom(new byte[] {(byte) message.size()});
+            return new SignRawBytes(chainId, length.concat(message), CelestiaPayload.COMPACT_BLOCK.uniqueId());
+        }
     }
 }

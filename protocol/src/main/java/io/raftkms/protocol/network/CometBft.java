@@ -1,6 +1,6 @@
 package io.raftkms.protocol.network;
 
-/** The nodes of CometBFT. */
+/** Upstream CometBFT, v0.34 to v0.40 and v1. The defaults of {@link Network} describe it. */
 record CometBft() implements Network {
     @Override
     public String name() {

@@ -1,7 +1,29 @@
 package io.raftkms.protocol.network;
 
-/** The nodes of gno.land. */
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.privval.Dialect;
+import io.raftkms.protocol.privval.PrivvalReply;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.ReplyCodec;
+import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
+import io.raftkms.protocol.privval.Voter;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * gno.land ({@code tm2/pkg/bft/privval/upstream}) signs as upstream does, but rejects a reply that does not repeat the request.
+ * Every reply repeats it, so no setting is needed. Its RPC answers have another shape.
+ */
 record GnoLand() implements Network {
+    private static final int ABSENT = 1;
+    private static final int PRESENT = 2;
+
     @Override
     public String name() {
         return "gno.land";
@@ -10,5 +32,83 @@ record GnoLand() implements Network {
     @Override
     public String title() {
         return "gno.land";
+    }
+
+    @Override
+    public Optional<String> addressPrefix(String chainId) {
+        return Optional.of("g");
+    }
+
+    /** A commit lists whole votes, the validators come on one page, and the consensus state has no votes. */
+    @Override
+    public JsonNode stockAnswer(JsonNode answer) {
+        JsonNode result = answer.path("result");
+        if (result.path("signed_header").path("commit") instanceof ObjectNode commit
+                && commit.path("precommits").isArray()) {
+            rewrite(commit);
+        }
+        if (result instanceof ObjectNode set && set.path("validators").isArray() && !set.has("total")) {
+            set.put("total", set.path("validators").size());
+        }
+        if (result.path("round_state") instanceof ObjectNode state
+                && state.path("height_vote_set").isObject()) {
+            state.putNull("height_vote_set");
+        }
+        return answer;
+    }
+
+    /** Each vote keeps its own block id: unlike upstream, a commit may have a vote for another block. */
+    private static void rewrite(ObjectNode commit) {
+        hashesToHex(commit.path("block_id"));
+        ArrayNode signatures = commit.putArray("signatures");
+        for (JsonNode one : commit.path("precommits")) {
+            if (one instanceof ObjectNode vote) {
+                commit.set("height", vote.get("height"));
+                commit.set("round", vote.get("round"));
+                hashesToHex(vote.path("block_id"));
+                signatures.add(vote.put("block_id_flag", PRESENT));
+            } else {
+                signatures.addObject().put("block_id_flag", ABSENT);
+            }
+        }
+    }
+
+    private static void hashesToHex(JsonNode blockId) {
+        for (JsonNode parent : List.of(blockId, blockId.path("parts"))) {
+            if (parent instanceof ObjectNode hashed) {
+                hashed.put("hash", hex(hashed.path("hash").asText("")));
+            }
+        }
+    }
+
+    private static String hex(String base64) {
+        try {
+            return HexFormat.of().formatHex(Base64.getDecoder().decode(base64));
+        } catch (IllegalArgumentException malformed) {
+            return "not base64";
+        }
+    }
+
+    @Override
+    public SimulatedNode node() {
+        return new Node();
+    }
+
+    private record Node() implements SimulatedNode {
+        @Override
+        public Dialect dialect() {
+            return Dialect.V0_34;
+        }
+
+        @Override
+        public PrivvalReply decode(PrivvalRequest asked, ByteString validatorAddress, byte[] body)
+                throws UndecodableMessageException {
+            PrivvalReply reply = ReplyCodec.decode(body);
+            boolean signed = reply instanceof PrivvalReply.SignedVote || reply instanceof PrivvalReply.SignedProposal;
+            if (signed && !ReplyCodec.repeats(body, asked, new Voter(validatorAddress, 0))) {
+                throw new UndecodableMessageException(Reason.MALFORMED, "the reply does not repeat the request");
+            }
+            return reply;
+        }
     }
 }

@@ -1,7 +1,36 @@
 package io.raftkms.protocol.network;
 
-/** The nodes of Greenfield. */
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.privval.Dialect;
+import io.raftkms.protocol.privval.Fields;
+import io.raftkms.protocol.privval.PrivvalReply;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.PrivvalRequest.Ping;
+import io.raftkms.protocol.privval.PrivvalRequest.RawBytes;
+import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
+import io.raftkms.protocol.privval.ReplyCodec;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.privval.UndecodableMessageException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * BNB Greenfield (greenfield-cometbft v1.3.2) signs votes and proposals as upstream does. Before a proposal its nodes ask for a
+ * RANDAO reveal: a signature of SHA-256 of the chain id and a slash, followed by the height in 8 bytes. The reveal has taken
+ * the tags of the ping:
+ *
+ * <pre>
+ * 7   {1 {1 height}, 2 chain id}             9    ping
+ * 8   {1 {1 height, 2 signature}, 2 error}   10   pong
+ * </pre>
+ */
 record Greenfield() implements Network {
+    private static final String REVEAL = "randaoReveal";
+
     @Override
     public String name() {
         return "greenfield";
@@ -20,5 +49,136 @@ record Greenfield() implements Network {
     @Override
     public boolean hasChainId(String chainId) {
         return chainId.matches("greenfield_(1017|5600)-[0-9]+");
+    }
+
+    @Override
+    public boolean isShownBy(PrivvalRequest message) {
+        return (message instanceof Ping || message instanceof RawBytes)
+                && !read(message, "").equals(message);
+    }
+
+    @Override
+    public PrivvalRequest read(PrivvalRequest message, String chainId) {
+        if (message instanceof RawBytes raw && raw.body().isEmpty()) {
+            return new Ping();
+        }
+        try {
+            if (message instanceof Ping ping && !Fields.bytes(ping.body(), 2).isEmpty()) {
+                return reveal(Fields.bytes(ping.body(), 2).toStringUtf8(), Fields.number(Fields.bytes(ping.body(), 1), 1));
+            }
+            return message;
+        } catch (UndecodableMessageException otherLayout) {
+            return message;
+        }
+    }
+
+    @Override
+    public List<String> kinds() {
+        return List.of(REVEAL);
+    }
+
+    @Override
+    public Optional<String> fault(SignRawBytes request) {
+        return request.rawBytes().size() == Long.BYTES && height(request) >= 1
+                ? Optional.empty()
+                : Optional.of("are no height of 1 or more");
+    }
+
+    @Override
+    public ByteString signBytes(SignRawBytes request) {
+        return domain(request.chainId()).concat(request.rawBytes());
+    }
+
+    @Override
+    public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
+        ByteString domain = domain(chainId);
+        return signBytes.startsWith(domain)
+                ? Optional.of(new SignRawBytes(chainId, signBytes.substring(domain.size()), REVEAL))
+                : Optional.empty();
+    }
+
+    /** A reveal far ahead of the chain gives away future randomness. */
+    @Override
+    public OptionalLong heightOf(SignRawBytes request) {
+        return OptionalLong.of(height(request));
+    }
+
+    @Override
+    public byte[] pong() {
+        return Fields.of(10, ByteString.EMPTY).toByteArray();
+    }
+
+    @Override
+    public byte[] reply(SignRawBytes request, ByteString signature) {
+        return Fields.of(8, Fields.of(1, Fields.of(1, height(request)).concat(Fields.of(2, signature))))
+                .toByteArray();
+    }
+
+    @Override
+    public byte[] refusal(int code, String description) {
+        return Fields.of(8, Fields.of(2, ReplyCodec.errorMessage(code, description))).toByteArray();
+    }
+
+    @Override
+    public SimulatedNode node() {
+        return new Node();
+    }
+
+    private static SignRawBytes reveal(String chainId, long height) {
+        return new SignRawBytes(
+                chainId, ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(height).array()), REVEAL);
+    }
+
+    private static long height(SignRawBytes reveal) {
+        return ByteBuffer.wrap(reveal.rawBytes().toByteArray()).getLong();
+    }
+
+    private static ByteString domain(String chainId) {
+        return ByteString.copyFrom(Sha256.of((chainId + "/").getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private record Node() implements SimulatedNode {
+        @Override
+        public Dialect dialect() {
+            return Dialect.V0_34;
+        }
+
+        @Override
+        public List<SignRawBytes> extras(String chainId, long height) {
+            return List.of(reveal(chainId, height));
+        }
+
+        @Override
+        public List<PrivvalRequest.OfChain> forbidden(String chainId, long height) {
+            return List.of(reveal(chainId, height + 1_000_000), reveal(chainId + "-not", height));
+        }
+
+        @Override
+        public byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
+            if (request instanceof SignRawBytes reveal && reveal.uniqueId().equals(REVEAL)) {
+                return RequestCodec.encode(new Ping(Fields.of(1, Fields.of(1, height(reveal)))
+                        .concat(Fields.of(2, ByteString.copyFromUtf8(reveal.chainId())))));
+            }
+            return RequestCodec.encode(request instanceof Ping ? new RawBytes(ByteString.EMPTY) : request, validatorAddress);
+        }
+
+        @Override
+        public PrivvalReply decode(PrivvalRequest asked, ByteString validatorAddress, byte[] body)
+                throws UndecodableMessageException {
+            PrivvalReply stock = ReplyCodec.decode(body);
+            if (stock instanceof PrivvalReply.Pong) {
+                ByteString reply = Fields.bytes(ByteString.copyFrom(body), 8);
+                ByteString error = Fields.bytes(reply, 2);
+                return error.isEmpty()
+                        ? new PrivvalReply.RawBytes(Fields.bytes(reply, 1, 2))
+                        : new PrivvalReply.Error(
+                                PrivvalReply.Answered.RAW_BYTES,
+                                (int) Fields.number(error, 1),
+                                Fields.bytes(error, 2).toStringUtf8());
+            }
+            boolean tag10 = stock instanceof PrivvalReply.RawBytes
+                    || (stock instanceof PrivvalReply.Error error && error.answered() == PrivvalReply.Answered.RAW_BYTES);
+            return tag10 && asked instanceof Ping ? new PrivvalReply.Pong() : stock;
+        }
     }
 }

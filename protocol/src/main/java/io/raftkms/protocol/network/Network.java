@@ -1,12 +1,30 @@
 package io.raftkms.protocol.network;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
+import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
+import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
+import io.raftkms.protocol.privval.ReplyCodec;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.RawBytesGuard;
+import io.raftkms.protocol.signbytes.SignBytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * How the nodes of a network talk to a signer. The defaults describe upstream CometBFT, and each fork overrides what
  * differs. To add a fork, write its file and add it to {@link #all}.
+ *
+ * <p>A network reads its nodes' messages into requests that say everything about the bytes to sign. Whatever it signs besides
+ * votes and proposals is a {@link SignRawBytes}, and must pass its {@link #violation allow-list} (promise S8).
  */
 public interface Network {
     /** Upstream CometBFT first. */
@@ -25,18 +43,34 @@ public interface Network {
         return new Celestia();
     }
 
+    /** Finds a network by its {@link #name}, in any letter case. */
     static Optional<Network> named(String name) {
-        return all().stream().filter(network -> network.name().equals(name)).findFirst();
+        return first(network -> network.name().equalsIgnoreCase(name));
     }
 
     /** The network that needs a setting and is known to use this chain id. */
     static Optional<Network> ofChainId(String chainId) {
-        return all().stream().filter(network -> network.hasChainId(chainId)).findFirst();
+        return first(network -> network.hasChainId(chainId));
     }
 
     /** The network that needs a setting and is the only one with keys of this type. */
     static Optional<Network> ofKey(ConsensusPublicKey key) {
-        return all().stream().filter(network -> network.isShownBy(key)).findFirst();
+        return first(network -> network.isShownBy(key));
+    }
+
+    /** The network that needs a setting and is the only one whose nodes send such a message. */
+    static Optional<Network> ofMessage(PrivvalRequest message) {
+        return first(network -> network.isShownBy(message));
+    }
+
+    /** The network that a vote or proposal and its key show; {@link #stock} if they show none. */
+    static Network of(PrivvalRequest.Sign request, ConsensusPublicKey key) {
+        return ofKey(key).or(() -> ofMessage(request)).orElseGet(Network::stock);
+    }
+
+    /** The network that signs raw bytes of this kind. Nodes of {@link #ofRawBytes} name kinds themselves, also unknown ones. */
+    static Network of(SignRawBytes request) {
+        return first(network -> network.kinds().contains(request.uniqueId())).orElseGet(Network::ofRawBytes);
     }
 
     /**
@@ -49,6 +83,38 @@ public interface Network {
                 .filter(shown -> !setting.equals(Optional.of(shown)));
     }
 
+    /**
+     * Upstream's {@code block_id_flag} for a flag of any network. If it differs from the argument, the entry of the commit
+     * has no signature of its own.
+     */
+    static int stockCommitFlag(int flag) {
+        int stock = flag;
+        for (Network network : all()) {
+            stock = network.stockFlag(stock);
+        }
+        return stock;
+    }
+
+    /** A node's whole JSON-RPC answer as upstream would give it. Needs no setting; may change its argument. */
+    static JsonNode toStockAnswer(JsonNode answer) {
+        JsonNode stock = answer;
+        for (Network network : all()) {
+            stock = network.stockAnswer(stock);
+        }
+        return stock;
+    }
+
+    private static Optional<Network> first(Predicate<Network> wanted) {
+        for (Network network : all()) {
+            if (wanted.test(network)) {
+                return Optional.of(network);
+            }
+        }
+        return Optional.empty();
+    }
+
+    // Names and signs.
+
     /** The value of the setting {@code network}, such as {@code berachain}. */
     String name();
 
@@ -60,6 +126,21 @@ public interface Network {
         return false;
     }
 
+    /** The setting as a sentence names it. */
+    default String setting() {
+        return "network = \"" + name() + "\"";
+    }
+
+    /** One sentence that an operator must read before using a remote signer on this network. */
+    default Optional<String> caveat() {
+        return Optional.empty();
+    }
+
+    /** The bech32 prefix with which explorers show the consensus addresses of a chain, if it is known. */
+    default Optional<String> addressPrefix(String chainId) {
+        return Optional.empty();
+    }
+
     /** Whether a public chain of this network has this id. Only a network that needs a setting lists its ids. */
     default boolean hasChainId(String chainId) {
         return false;
@@ -68,5 +149,126 @@ public interface Network {
     /** Whether only this network has such keys. */
     default boolean isShownBy(ConsensusPublicKey key) {
         return false;
+    }
+
+    /** Whether only nodes of this network send such a message, whichever network has {@link #decode decoded} it. */
+    default boolean isShownBy(PrivvalRequest message) {
+        return false;
+    }
+
+    // Votes and proposals.
+
+    /** Decodes a message. Tags 7 and 9 are left to {@link #read}, because they are read even without the setting. */
+    default PrivvalRequest decode(byte[] body) throws UndecodableMessageException {
+        return RequestCodec.decode(body);
+    }
+
+    /** Whether the sign bytes of a request are those that this network verifies. Nothing else may be signed. */
+    default boolean fits(PrivvalRequest.Sign request, ConsensusPublicKey key) {
+        return request.isStock() && of(request, key).equals(stock());
+    }
+
+    /** A vote in the form that this network signs. */
+    default CanonicalVote canonical(CanonicalVote stock) {
+        return stock;
+    }
+
+    default ByteString signBytes(SignVote request) {
+        return canonical(CanonicalVote.of(request.chainId(), request.vote())).signBytes();
+    }
+
+    default ByteString signBytes(SignProposal request) {
+        return SignBytes.proposal(request.chainId(), request.proposal());
+    }
+
+    /** The raw bytes that are signed along with a precommit, and never without it. */
+    default Optional<SignRawBytes> secondExtension(SignVote request) {
+        return Optional.empty();
+    }
+
+    // Raw bytes.
+
+    /** The request that a message with tag 7 or 9 is on this network; any other message is returned as it is. */
+    default PrivvalRequest read(PrivvalRequest message, String chainId) {
+        return message;
+    }
+
+    /** The kinds of raw bytes that a node may ask for by themselves. No two networks have a kind in common. */
+    default List<String> kinds() {
+        return List.of();
+    }
+
+    /** What is wrong with raw bytes of one of the {@link #kinds}, as the end of a sentence. Callers use {@link #violation}. */
+    default Optional<String> fault(SignRawBytes request) {
+        return Optional.of("are not signed");
+    }
+
+    /**
+     * The allow-list: says why the raw bytes of a request are not signed, in a sentence that is safe to log. Empty if they
+     * may be signed, or if the request has none.
+     */
+    default Optional<String> violation(PrivvalRequest request) {
+        if (!(request instanceof SignRawBytes raw)) {
+            return Optional.empty();
+        }
+        if (!kinds().contains(raw.uniqueId())) {
+            return Optional.of(
+                    "raw bytes with the unique id " + PrintableText.quote(raw.uniqueId()) + " are not signed");
+        }
+        Optional<String> fault = raw.rawBytes().isEmpty() ? Optional.of("are missing") : fault(raw);
+        if (fault.isEmpty() && RawBytesGuard.mayBeSignBytes(signBytes(raw))) {
+            fault = Optional.of("could be read as a vote, a proposal or an extension");
+        }
+        return fault.map(end -> "the raw bytes of " + raw.uniqueId() + " " + end);
+    }
+
+    /** What the key signs for raw bytes without a {@link #violation}. */
+    default ByteString signBytes(SignRawBytes request) {
+        return request.rawBytes();
+    }
+
+    /** The inverse of {@link #signBytes(SignRawBytes)} on one chain, for a member that is asked for a signature share. */
+    default Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
+        return Optional.empty();
+    }
+
+    /** The height that raw bytes without a {@link #violation} belong to, if they must not be signed long before it. */
+    default OptionalLong heightOf(SignRawBytes request) {
+        return OptionalLong.empty();
+    }
+
+    /** The reply to a message that {@link #read} has made a ping. */
+    default byte[] pong() {
+        return ReplyCodec.pong();
+    }
+
+    default byte[] reply(SignRawBytes request, ByteString signature) {
+        return ReplyCodec.rawBytes(signature);
+    }
+
+    /** Refuses raw bytes. */
+    default byte[] refusal(int code, String description) {
+        return ReplyCodec.rawBytesError(code, description);
+    }
+
+    // RPC.
+
+    /** Upstream's {@code block_id_flag} for one of this network's own; any other flag is returned as it is. */
+    default int stockFlag(int flag) {
+        return flag;
+    }
+
+    /**
+     * Rewrites an RPC answer that has this network's shape, and returns any other answer unchanged. Never throws. Beyond
+     * upstream's shape, an address may be bech32, an entry of a commit may have its own {@code block_id}, and {@code
+     * height_vote_set} is null if the node shows no votes.
+     */
+    default JsonNode stockAnswer(JsonNode answer) {
+        return answer;
+    }
+
+    /** The node's side of the conversation, for simulations. */
+    default SimulatedNode node() {
+        return new SimulatedNode() {};
     }
 }

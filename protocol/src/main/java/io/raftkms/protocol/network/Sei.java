@@ -1,7 +1,27 @@
 package io.raftkms.protocol.network;
 
-/** The nodes of Sei. */
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.privval.Fields;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
+import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Sei (sei-chain v6.6.2) signs as upstream does. Its proposals have fields 8 to 12, which are neither signed nor repeated, and
+ * its RPC answers have another shape.
+ */
 record Sei() implements Network {
+    /** A vote in {@code /consensus_state} labels its index, and has the whole address in place of six bytes. */
+    private static final Pattern VOTE = Pattern.compile("^Vote\\{index=([0-9]+:[0-9A-F]{12})[0-9A-F]*");
+
     @Override
     public String name() {
         return "sei";
@@ -10,5 +30,56 @@ record Sei() implements Network {
     @Override
     public String title() {
         return "Sei";
+    }
+
+    @Override
+    public Optional<String> addressPrefix(String chainId) {
+        return Optional.of("seivalcons");
+    }
+
+    /** The answer to a GET request is the bare result or the bare error. */
+    @Override
+    public JsonNode stockAnswer(JsonNode answer) {
+        ObjectNode envelope = JsonNodeFactory.instance.objectNode();
+        if (answer.has("code") && answer.has("message")) {
+            return envelope.set("error", answer);
+        }
+        JsonNode stock = Stream.of("node_info", "signed_header", "validators", "round_state").anyMatch(answer::has)
+                ? envelope.set("result", answer)
+                : answer;
+        for (JsonNode round : stock.path("result").path("round_state").path("height_vote_set")) {
+            shorten(round.path("prevotes"));
+            shorten(round.path("precommits"));
+        }
+        return stock;
+    }
+
+    private static void shorten(JsonNode votes) {
+        if (votes instanceof ArrayNode texts) {
+            for (int i = 0; i < texts.size(); i++) {
+                texts.set(i, VOTE.matcher(texts.get(i).asText()).replaceFirst("Vote{$1"));
+            }
+        }
+    }
+
+    @Override
+    public SimulatedNode node() {
+        return new Node();
+    }
+
+    private record Node() implements SimulatedNode {
+        @Override
+        public byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
+            byte[] stock = RequestCodec.encode(request, validatorAddress);
+            if (!(request instanceof SignProposal)) {
+                return stock;
+            }
+            ByteString transactionKey = Fields.of(8, Fields.of(1, ByteString.copyFrom(new byte[32])));
+            ByteString more = transactionKey
+                    .concat(transactionKey)
+                    .concat(Fields.of(11, ByteString.EMPTY))
+                    .concat(Fields.of(12, validatorAddress));
+            return Fields.append(ByteString.copyFrom(stock), more, 5, 1).toByteArray();
+        }
     }
 }

@@ -17,7 +17,7 @@ public enum CelestiaPayload {
      */
     COMPACT_BLOCK("compactBlock") {
         @Override
-        Optional<String> fault(ByteString bytes) {
+        public Optional<String> fault(ByteString bytes) {
             return isDelimitedMessage(bytes) ? Optional.empty() : Optional.of("are not one length-prefixed message");
         }
     },
@@ -25,7 +25,7 @@ public enum CelestiaPayload {
     /** A promise to keep a blob of Fibre: seven fields of fixed length. */
     PAYMENT_PROMISE("fibre/pp:v0") {
         @Override
-        Optional<String> fault(ByteString bytes) {
+        public Optional<String> fault(ByteString bytes) {
             return bytes.size() == PROMISE_BYTES
                     ? Optional.empty()
                     : Optional.of("have a length of " + bytes.size() + ", not " + PROMISE_BYTES);
@@ -35,7 +35,7 @@ public enum CelestiaPayload {
     /** Binds the TLS key of a Fibre server to the validator: a fixed text and a DER sequence. */
     TLS_IDENTITY("celestia-fibre-tls-v1") {
         @Override
-        Optional<String> fault(ByteString bytes) {
+        public Optional<String> fault(ByteString bytes) {
             if (!bytes.startsWith(TLS_PREFIX)) {
                 return Optional.of("do not begin with " + TLS_PREFIX.toStringUtf8());
             }
@@ -64,21 +64,14 @@ public enum CelestiaPayload {
     }
 
     /** What is wrong with the bytes, as the end of a sentence; empty if they have the form of this kind. */
-    abstract Optional<String> fault(ByteString bytes);
+    public abstract Optional<String> fault(ByteString bytes);
 
-    /**
-     * Says why these bytes are not signed, in a sentence that is safe to log; empty if they are of a known kind.
-     */
-    static Optional<String> violation(String uniqueId, ByteString bytes) {
-        Optional<CelestiaPayload> kind = Arrays.stream(values())
+    /** @throws java.util.NoSuchElementException if no kind has this id */
+    public static CelestiaPayload of(String uniqueId) {
+        return Arrays.stream(values())
                 .filter(known -> known.uniqueId.equals(uniqueId))
-                .findFirst();
-        if (kind.isEmpty()) {
-            return Optional.of("raw bytes with the unique id " + PrintableText.quote(uniqueId) + " are not signed");
-        }
-        return bytes.isEmpty()
-                ? Optional.of("the raw bytes of " + uniqueId + " are missing")
-                : kind.get().fault(bytes).map(fault -> "the raw bytes of " + uniqueId + " " + fault);
+                .findFirst()
+                .orElseThrow();
     }
 
     private static boolean isDelimitedMessage(ByteString bytes) {

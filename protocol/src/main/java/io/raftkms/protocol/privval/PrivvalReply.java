@@ -44,16 +44,25 @@ public sealed interface PrivvalReply {
      * @param timestamp the time that the signature covers; if it is absent on the wire, the node reads year 1 and
      *     the signature does not verify
      * @param extensionSignature empty if absent
+     * @param secondExtensionSignature empty if absent
      */
-    record SignedVote(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature)
+    record SignedVote(
+            ByteString signature,
+            Instant timestamp,
+            Optional<ByteString> extensionSignature,
+            Optional<ByteString> secondExtensionSignature)
             implements PrivvalReply {
+        public SignedVote(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature) {
+            this(signature, timestamp, extensionSignature, Optional.empty());
+        }
+
         /** What a node of the dialect reads: v0.34 does not know extension signatures. */
         public SignedVote readBy(Dialect dialect) {
             return dialect.readsExtensionSignatures() ? this : new SignedVote(signature, timestamp, Optional.empty());
         }
     }
 
-    /** @param timestamp ignored by every node: each keeps the timestamp of its request */
+    /** @param timestamp ignored by upstream nodes: each keeps the timestamp of its request */
     record SignedProposal(ByteString signature, Instant timestamp) implements PrivvalReply {}
 
     record RawBytes(ByteString signature) implements PrivvalReply {}

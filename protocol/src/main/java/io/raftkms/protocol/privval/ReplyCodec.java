@@ -1,20 +1,21 @@
 package io.raftkms.protocol.privval;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnknownFieldSet;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.Envelope.WireFields;
 import io.raftkms.protocol.privval.PrivvalReply.Answered;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
 import io.raftkms.protocol.signbytes.GoTime;
+import io.raftkms.protocol.signbytes.SignBytes.Proposal;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import java.time.Instant;
 import java.util.Optional;
 
 /**
  * Encodes replies that every dialect can read: a public key in both the old and the v1 form, votes and proposals with
- * only the fields that nodes use. Echoing a vote with a large extension would exceed the 10,240 bytes that nodes before
- * v0.40 accept. Bodies have no length prefix.
+ * the fields of the request that some nodes compare. Extensions are never repeated: a large one would exceed the 10,240 bytes
+ * that nodes before v0.40 accept. Bodies have no length prefix.
  */
 public final class ReplyCodec {
     /** Keeps an error reply far below the size that nodes accept, however long its text is. */
@@ -40,9 +41,7 @@ public final class ReplyCodec {
             case BLS12_381, SECP256K1_ETH_UNCOMPRESSED -> original.setBls12381(key.bytes());
             case ML_DSA_65 -> original.setMldsa65(key.bytes());
             case SECP256K1_ETH ->
-                original.setUnknownFields(UnknownFieldSet.newBuilder()
-                        .addField(5, UnknownFieldSet.Field.newBuilder().addLengthDelimited(key.bytes()).build())
-                        .build());
+                original.setSecp256K1Eth(key.bytes());
         }
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getPubKeyResponseBuilder()
@@ -59,6 +58,8 @@ public final class ReplyCodec {
     }
 
     /**
+     * The least that upstream's nodes need, as simulated signers send it.
+     *
      * @param timestamp the time in the signed bytes, not the one in the request
      * @param extensionSignature present only for a precommit for a block, and only if its extension was signed
      */
@@ -72,13 +73,65 @@ public final class ReplyCodec {
         return envelope.build().toByteArray();
     }
 
+    /** Signs a vote, and repeats its type, position, block and voter. */
+    public static byte[] vote(Vote asked, Voter voter, PrivvalReply.SignedVote signed) {
+        PrivvalWire.Vote.Builder vote = echo(asked, voter)
+                .setTimestamp(GoTime.toWire(signed.timestamp()))
+                .setSignature(signed.signature());
+        signed.extensionSignature().ifPresent(vote::setExtensionSignature);
+        signed.secondExtensionSignature().ifPresent(vote::setSecondExtensionSignature);
+        PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
+        envelope.getSignedVoteResponseBuilder().setVote(vote);
+        return envelope.build().toByteArray();
+    }
+
+    private static PrivvalWire.Vote.Builder echo(Vote asked, Voter voter) {
+        return PrivvalWire.Vote.newBuilder()
+                .setType(asked.messageType())
+                .setHeight(asked.height())
+                .setRound(asked.round())
+                .setBlockId(WireFields.toWire(asked.blockId()))
+                .setValidatorAddress(voter.address())
+                .setValidatorIndex(voter.index());
+    }
+
+    /** Whether a reply repeats the vote or proposal of a request, apart from time and extensions. */
+    public static boolean repeats(byte[] body, PrivvalRequest asked, Voter voter) throws UndecodableMessageException {
+        PrivvalWire.Message envelope = Envelope.read(body);
+        if (asked instanceof PrivvalRequest.SignVote sign) {
+            PrivvalWire.Vote vote = envelope.getSignedVoteResponse().getVote();
+            return vote.getType() == sign.vote().messageType()
+                    && vote.getHeight() == sign.vote().height()
+                    && vote.getRound() == sign.vote().round()
+                    && WireFields.fromWire(vote.getBlockId()).equals(sign.vote().blockId())
+                    && new Voter(vote.getValidatorAddress(), vote.getValidatorIndex()).equals(voter);
+        }
+        PrivvalWire.Proposal proposal = envelope.getSignedProposalResponse().getProposal();
+        return asked instanceof PrivvalRequest.SignProposal sign
+                && RequestCodec.toWire(sign.proposal()).toBuilder()
+                        .setTimestamp(proposal.getTimestamp())
+                        .setSignature(proposal.getSignature())
+                        .build()
+                        .equals(proposal);
+    }
+
     public static byte[] voteError(int code, String description) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedVoteResponseBuilder().setError(error(code, description));
         return envelope.build().toByteArray();
     }
 
-    /** @param timestamp the time in the signed bytes */
+    /** Signs a proposal, and repeats its type, position, proof-of-lock round and block. */
+    public static byte[] proposal(Proposal asked, ByteString signature, Instant timestamp) {
+        PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
+        envelope.getSignedProposalResponseBuilder()
+                .setProposal(RequestCodec.toWire(asked).toBuilder()
+                        .setTimestamp(GoTime.toWire(timestamp))
+                        .setSignature(signature));
+        return envelope.build().toByteArray();
+    }
+
+    /** The least that upstream's nodes need, as simulated signers send it. */
     public static byte[] proposal(ByteString signature, Instant timestamp) {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getSignedProposalResponseBuilder()
@@ -106,6 +159,11 @@ public final class ReplyCodec {
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getRawBytesResponseBuilder().setError(error(code, description));
         return envelope.build().toByteArray();
+    }
+
+    /** A RemoteSignerError, for a reply that only a fork has. */
+    public static ByteString errorMessage(int code, String description) {
+        return error(code, description).toByteString();
     }
 
     /**
@@ -145,6 +203,7 @@ public final class ReplyCodec {
                 key(KeyType.BLS12_381, original.getBls12381())
                         .or(() -> key(KeyType.SECP256K1_ETH_UNCOMPRESSED, original.getBls12381()));
             case MLDSA65 -> key(KeyType.ML_DSA_65, original.getMldsa65());
+            case SECP256K1ETH -> key(KeyType.SECP256K1_ETH, original.getSecp256K1Eth());
             case SUM_NOT_SET -> Optional.empty();
         };
         return new PrivvalReply.PubKey(key, wire.getPubKeyBytes(), wire.getPubKeyType());
@@ -159,7 +218,8 @@ public final class ReplyCodec {
         return new PrivvalReply.SignedVote(
                 vote.getSignature(),
                 timestamp,
-                Optional.of(vote.getExtensionSignature()).filter(signature -> !signature.isEmpty()));
+                Optional.of(vote.getExtensionSignature()).filter(signature -> !signature.isEmpty()),
+                Optional.of(vote.getSecondExtensionSignature()).filter(signature -> !signature.isEmpty()));
     }
 
     private static PrivvalReply proposal(PrivvalWire.SignedProposalResponse wire) throws UndecodableMessageException {

@@ -10,6 +10,7 @@ import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
 import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
@@ -37,16 +38,16 @@ public final class RequestCodec {
             case PUB_KEY_REQUEST -> new PubKey(envelope.getPubKeyRequest().getChainId());
             case SIGN_VOTE_REQUEST -> signVote(envelope.getSignVoteRequest());
             case SIGN_PROPOSAL_REQUEST -> signProposal(envelope.getSignProposalRequest());
-            case PING_REQUEST -> new Ping();
+            case PING_REQUEST -> new Ping(Fields.bytes(ByteString.copyFrom(body), PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER));
             case RAW_BYTES_REQUEST -> new RawBytes(envelope.getRawBytesRequest());
             default -> throw Envelope.wrongDirection(envelope, "request");
         };
     }
 
     /**
-     * Reads raw bytes in Celestia's layout. Call this only for a chain whose configuration says that its nodes use
-     * that layout. Empty if the message does not have it. A request of CometBFT v1 may have it by accident, but
-     * then lacks bytes and unique id, which {@link RequestLimits} demands.
+     * Reads raw bytes in Celestia's layout, in which members and relays pass on the raw bytes of every network. Empty if
+     * the message does not have it. A request of CometBFT v1 may have it by accident, but then lacks bytes and unique id,
+     * which every allow-list demands.
      */
     public static Optional<SignRawBytes> celestia(RawBytes request) {
         try {
@@ -88,14 +89,28 @@ public final class RequestCodec {
             envelope.getSignProposalRequestBuilder()
                     .setProposal(toWire(sign.proposal()))
                     .setChainId(sign.chainId());
+            BlockId blob = sign.proposal().blobId();
+            if (!blob.isNil()) {
+                ByteString field = Fields.of(8, WireFields.toWire(blob).toByteString());
+                return Fields.append(envelope.build().toByteString(), field, 5, 1).toByteArray();
+            }
         } else if (request instanceof RawBytes raw) {
             envelope.setRawBytesRequest(raw.body());
         } else if (request instanceof SignRawBytes sign) {
             envelope.setRawBytesRequest(body(sign));
         } else {
-            envelope.setPingRequest(PrivvalWire.PingRequest.getDefaultInstance());
+            return Fields.of(PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER, ((Ping) request).body()).toByteArray();
         }
         return envelope.build().toByteArray();
+    }
+
+    /** Reads a message that has the shape of a block id; no bytes are {@link BlockId#NIL}. */
+    public static BlockId blockId(ByteString message) throws UndecodableMessageException {
+        ByteString parts = Fields.bytes(message, 2);
+        return new BlockId(
+                ByteString.copyFrom(Fields.bytes(message, 1).toByteArray()),
+                Integer.toUnsignedLong((int) Fields.number(parts, 1)),
+                ByteString.copyFrom(Fields.bytes(parts, 2).toByteArray()));
     }
 
     /** Writes the inner message of a request for raw bytes, which {@link #celestia} reads. */
@@ -143,10 +158,11 @@ public final class RequestCodec {
                 .setTimestamp(GoTime.toWire(vote.timestamp()))
                 .setValidatorAddress(validatorAddress)
                 .setExtension(vote.extension())
+                .setSecondExtension(vote.secondExtension().orElse(ByteString.EMPTY))
                 .build();
     }
 
-    private static PrivvalWire.Proposal toWire(Proposal proposal) {
+    static PrivvalWire.Proposal toWire(Proposal proposal) {
         return PrivvalWire.Proposal.newBuilder()
                 .setType(Step.PROPOSAL.messageType())
                 .setHeight(proposal.height())

@@ -47,7 +47,7 @@ public final class RequestLimits {
 
     /**
      * Describes the first limit that a request violates, in a sentence that names field and value and is safe to log
-     * and to send back. Empty if the request is within all limits. Undecoded raw bytes are limited only in their size.
+     * and to send back. Empty if the request is within all limits. Raw bytes are left to the allow-list of their network.
      */
     public static Optional<String> violation(PrivvalRequest request) {
         if (request instanceof SignVote sign) {
@@ -57,8 +57,7 @@ public final class RequestLimits {
             return firstOf(() -> ofChainId(sign.chainId()), () -> ofProposal(sign.proposal()));
         }
         if (request instanceof SignRawBytes sign) {
-            return firstOf(
-                    () -> ofChainId(sign.chainId()), () -> CelestiaPayload.violation(sign.uniqueId(), sign.rawBytes()));
+            return ofChainId(sign.chainId());
         }
         if (request instanceof PubKey pubKey) {
             return ofChainId(pubKey.chainId());
@@ -95,6 +94,9 @@ public final class RequestLimits {
                                 || (isPrecommit(vote) && !vote.blockId().isNil()),
                         () -> "vote extension of " + vote.extension().size()
                                 + " bytes on what is not a precommit for a block"),
+                () -> unless(
+                        vote.secondExtension().isEmpty() || vote.isPrecommitForBlock(),
+                        () -> "second vote extension on what is not a precommit for a block"),
                 () -> ofTimestamp(vote.timestamp()));
     }
 
@@ -109,6 +111,7 @@ public final class RequestLimits {
                         () -> "POL round " + proposal.polRound() + " is not below round " + proposal.round()),
                 () -> ofHashes(proposal.blockId()),
                 () -> unless(proposal.blockId().isComplete(), () -> describe(proposal.blockId()) + " is not complete"),
+                () -> ofHashes(proposal.blobId()),
                 () -> ofTimestamp(proposal.timestamp()));
     }
 

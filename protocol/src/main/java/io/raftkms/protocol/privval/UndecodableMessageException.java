@@ -28,7 +28,7 @@ public final class UndecodableMessageException extends Exception {
 
     private final Reason reason;
 
-    UndecodableMessageException(Reason reason, String message) {
+    public UndecodableMessageException(Reason reason, String message) {
         super(message);
         this.reason = reason;
     }

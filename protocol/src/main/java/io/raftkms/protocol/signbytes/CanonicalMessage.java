@@ -38,6 +38,11 @@ public sealed interface CanonicalMessage {
      */
     Optional<HeightRoundStep> at();
 
+    /** False for the forms that only forks sign: a vote without a time, a proposal with a blob. */
+    default boolean isStock() {
+        return true;
+    }
+
     /**
      * Parses sign bytes strictly: accepts them only if the parsed message encodes to exactly the same bytes. Unknown or
      * repeated fields, fields out of order, trailing bytes, overlong varints and timestamps out of range are all
@@ -51,8 +56,9 @@ public sealed interface CanonicalMessage {
             return Optional.empty();
         }
         // The most likely kind comes first, because trying the wrong one takes longer than everything else. A proposal
-        // begins with field 1, the type, and its value 32. No bytes can be read as two kinds of message: a vote always
-        // has a timestamp in field 5, a proposal always has field 6, an extension has at most four fields.
+        // begins with field 1, the type, and its value 32. No bytes can be read as two kinds of message: a vote has
+        // a timestamp in field 5 or else the type 1 or 2, a proposal has the type 32 and always field 6, an extension
+        // has no type and at most four fields.
         boolean proposal = body.get().size() > 1
                 && body.get().byteAt(0) == 0x08
                 && body.get().byteAt(1) == Step.PROPOSAL.messageType();
@@ -74,19 +80,37 @@ public sealed interface CanonicalMessage {
      *
      * @param messageType {@code SignedMsgType}: 1 prevote, 2 precommit
      * @param blockId the block, or {@link BlockId#NIL}
-     * @param timestamp from year 1 to year 9999, in nanoseconds
+     * @param timestamp from year 1 to year 9999, in nanoseconds; {@link GoTime#ZERO} if the vote is not dated
+     * @param dated whether the timestamp is signed. Only a prevote or a precommit can do without it
      */
     public record CanonicalVote(
-            int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId)
+            int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId, boolean dated)
             implements CanonicalMessage {
         /** @throws IllegalArgumentException if the timestamp cannot be encoded */
         public CanonicalVote {
             GoTime.requireEncodable(timestamp);
+            dated = dated || (messageType != Step.PREVOTE.messageType() && messageType != Step.PRECOMMIT.messageType());
+            timestamp = dated ? timestamp : GoTime.ZERO;
         }
 
-        static CanonicalVote of(String chainId, Vote vote) {
+        /** A dated vote. */
+        public CanonicalVote(int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId) {
+            this(messageType, height, round, blockId, timestamp, chainId, true);
+        }
+
+        public static CanonicalVote of(String chainId, Vote vote) {
             return new CanonicalVote(
-                    vote.messageType(), vote.height(), vote.round(), vote.blockId(), vote.timestamp(), chainId);
+                    vote.messageType(), vote.height(), vote.round(), vote.blockId(), vote.timestamp(), chainId, vote.dated());
+        }
+
+        /** The same vote, signed without a time. */
+        public CanonicalVote undated() {
+            return new CanonicalVote(messageType, height, round, blockId, timestamp, chainId, false);
+        }
+
+        @Override
+        public boolean isStock() {
+            return dated;
         }
 
         /** True if the votes are equal or differ only in the timestamp. */
@@ -94,8 +118,9 @@ public sealed interface CanonicalMessage {
             return withTimestamp(other.timestamp).equals(other);
         }
 
+        /** A vote that is not dated stays as it is. */
         public CanonicalVote withTimestamp(Instant other) {
-            return new CanonicalVote(messageType, height, round, blockId, other, chainId);
+            return new CanonicalVote(messageType, height, round, blockId, other, chainId, dated);
         }
 
         @Override
@@ -104,8 +129,10 @@ public sealed interface CanonicalMessage {
                     .setType(messageType)
                     .setHeight(height)
                     .setRound(round)
-                    .setTimestamp(GoTime.toWire(timestamp))
                     .setChainId(chainId);
+            if (dated) {
+                wire.setTimestamp(GoTime.toWire(timestamp));
+            }
             if (!blockId.isNil()) {
                 wire.setBlockId(toWire(blockId));
             }
@@ -130,13 +157,24 @@ public sealed interface CanonicalMessage {
      * @param polRound round of the proof of lock, -1 for none
      * @param blockId the block, or {@link BlockId#NIL}
      * @param timestamp from year 1 to year 9999, in nanoseconds
+     * @param blobId the blob that goes with the block, or {@link BlockId#NIL}
      */
     public record CanonicalProposal(
-            long height, long round, long polRound, BlockId blockId, Instant timestamp, String chainId)
+            long height, long round, long polRound, BlockId blockId, Instant timestamp, String chainId, BlockId blobId)
             implements CanonicalMessage {
         /** @throws IllegalArgumentException if the timestamp cannot be encoded */
         public CanonicalProposal {
             GoTime.requireEncodable(timestamp);
+        }
+
+        /** A proposal without a blob. */
+        public CanonicalProposal(long height, long round, long polRound, BlockId blockId, Instant timestamp, String chainId) {
+            this(height, round, polRound, blockId, timestamp, chainId, BlockId.NIL);
+        }
+
+        @Override
+        public boolean isStock() {
+            return blobId.isNil();
         }
 
         static CanonicalProposal of(String chainId, Proposal proposal) {
@@ -146,7 +184,8 @@ public sealed interface CanonicalMessage {
                     proposal.polRound(),
                     proposal.blockId(),
                     proposal.timestamp(),
-                    chainId);
+                    chainId,
+                    proposal.blobId());
         }
 
         @Override
@@ -160,6 +199,9 @@ public sealed interface CanonicalMessage {
                     .setChainId(chainId);
             if (!blockId.isNil()) {
                 wire.setBlockId(toWire(blockId));
+            }
+            if (!blobId.isNil()) {
+                wire.setBlobId(toWire(blobId));
             }
             return SignBytes.withLength(wire.build());
         }
@@ -216,7 +258,8 @@ public sealed interface CanonicalMessage {
                             wire.getRound(),
                             fromWire(wire.getBlockId()),
                             time,
-                            wire.getChainId()));
+                            wire.getChainId(),
+                            wire.hasTimestamp()));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }
@@ -232,7 +275,8 @@ public sealed interface CanonicalMessage {
                             wire.getPolRound(),
                             fromWire(wire.getBlockId()),
                             time,
-                            wire.getChainId()));
+                            wire.getChainId(),
+                            fromWire(wire.getBlobId())));
         } catch (InvalidProtocolBufferException e) {
             return Optional.empty();
         }

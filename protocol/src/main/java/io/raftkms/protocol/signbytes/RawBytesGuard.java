@@ -1,19 +1,24 @@
 package io.raftkms.protocol.signbytes;
 
 import com.google.protobuf.ByteString;
+import java.util.Set;
 
 /**
  * Prevents the consensus key from signing raw bytes that could be read as a vote, a proposal or an extension.
  *
- * <p>The check deliberately uses no schema. Decoders skip unknown fields, and some also skip known fields with the
+ * <p>{@link #mayBeSignBytes} is the check for all raw bytes. {@link #looksCanonical} is for those that begin with a fixed text,
+ * where a stricter check refuses nothing by chance. It deliberately uses no schema. Decoders skip unknown fields, and some also skip known fields with the
  * wrong wire type, so any well-formed protobuf message could be read as an (odd) canonical message. Raw bytes therefore
  * look canonical if one of these is well-formed protobuf: the bytes that the length prefix covers, whatever follows
  * them; all bytes after the prefix, whatever length it states; all the bytes. About one in seventy random strings of 32
- * bytes looks canonical and is refused.
+ * bytes looks canonical.
  */
 public final class RawBytesGuard {
     private static final int MAX_VARINT_BYTES = 10;
     private static final int WIRE_TYPE_MASK = 0b111;
+
+    /** Field 1 as a varint or as bytes, and field 2 as a fixed number. */
+    private static final Set<Integer> FIRST_TAGS = Set.of(0x08, 0x0a, 0x11);
 
     private final ByteString bytes;
     private final int end;
@@ -22,6 +27,22 @@ public final class RawBytesGuard {
     private RawBytesGuard(ByteString bytes) {
         this.bytes = bytes;
         this.end = bytes.size();
+    }
+
+    /**
+     * True if the bytes are, or in a fork with more fields could be, the sign bytes of a vote, a proposal or an extension. A
+     * node verifies a signature against bytes that it has encoded itself. Those have their exact length in front, and begin
+     * with the type, the extension or the height. Fewer than one in 100,000 random strings of 32 bytes are like that.
+     */
+    public static boolean mayBeSignBytes(ByteString bytes) {
+        RawBytesGuard prefixed = new RawBytesGuard(bytes);
+        long length = prefixed.varint();
+        ByteString body = bytes.substring(prefixed.position);
+        if (length != body.size()) {
+            return false;
+        }
+        return CanonicalMessage.parse(bytes).isPresent()
+                || (FIRST_TAGS.contains((int) body.byteAt(0)) && isMessage(body));
     }
 
     /** True if a tolerant decoder could read the bytes as a canonical message; true in case of doubt. */

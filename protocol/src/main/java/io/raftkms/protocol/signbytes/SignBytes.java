@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class SignBytes {
     /** The prefix of Celestia's raw bytes (CIP-40). */
-    private static final ByteString CELESTIA_DOMAIN = ByteString.copyFromUtf8("COMET::RAW_BYTES::SIGN");
+    public static final ByteString CELESTIA_DOMAIN = ByteString.copyFromUtf8("COMET::RAW_BYTES::SIGN");
 
     private SignBytes() {}
 
@@ -101,9 +101,40 @@ public final class SignBytes {
      * @param blockId the block voted for, or {@link BlockId#NIL}
      * @param timestamp the node's time, with nanosecond precision
      * @param extension application data of a precommit, empty if none
+     * @param dated false on a network that signs votes without their time
+     * @param secondExtension bytes of a precommit that are signed as they are; present only on a network that has them
      */
     public record Vote(
-            int messageType, long height, int round, BlockId blockId, Instant timestamp, ByteString extension) {}
+            int messageType,
+            long height,
+            int round,
+            BlockId blockId,
+            Instant timestamp,
+            ByteString extension,
+            boolean dated,
+            Optional<ByteString> secondExtension) {
+        /** A vote of upstream CometBFT. */
+        public Vote(int messageType, long height, int round, BlockId blockId, Instant timestamp, ByteString extension) {
+            this(messageType, height, round, blockId, timestamp, extension, true, Optional.empty());
+        }
+
+        /** Only such a vote has extensions. */
+        public boolean isPrecommitForBlock() {
+            return messageType == Step.PRECOMMIT.messageType() && !blockId.isNil();
+        }
+
+        public Vote withTimestamp(Instant other) {
+            return new Vote(messageType, height, round, blockId, other, extension, dated, secondExtension);
+        }
+
+        public Vote undated() {
+            return new Vote(messageType, height, round, blockId, GoTime.ZERO, extension, false, secondExtension);
+        }
+
+        public Vote withSecondExtension(ByteString bytes) {
+            return new Vote(messageType, height, round, blockId, timestamp, extension, dated, Optional.of(bytes));
+        }
+    }
 
     /**
      * A proposal that a validator node asks to have signed: contains exactly the fields that are signed. The type in
@@ -114,6 +145,16 @@ public final class SignBytes {
      * @param polRound round of the proof of lock, -1 for none
      * @param blockId the block proposed
      * @param timestamp the node's time, with nanosecond precision
+     * @param blobId the blob that goes with the block; {@link BlockId#NIL} on a network without blobs
      */
-    public record Proposal(long height, int round, int polRound, BlockId blockId, Instant timestamp) {}
+    public record Proposal(long height, int round, int polRound, BlockId blockId, Instant timestamp, BlockId blobId) {
+        /** A proposal of upstream CometBFT. */
+        public Proposal(long height, int round, int polRound, BlockId blockId, Instant timestamp) {
+            this(height, round, polRound, blockId, timestamp, BlockId.NIL);
+        }
+
+        public Proposal withBlobId(BlockId other) {
+            return new Proposal(height, round, polRound, blockId, timestamp, other);
+        }
+    }
 }

@@ -3,10 +3,12 @@ package io.raftkms.protocol.privval;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest.RawBytes;
 import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,7 +39,7 @@ class CelestiaRequestTest {
 
         assertThat(RequestCodec.celestia(text)).hasValueSatisfying(read -> {
             assertThat(read.chainId()).isEqualTo(CHAIN);
-            assertThat(RequestLimits.violation(read)).isPresent();
+            assertThat(violation(read)).isPresent();
         });
         assertThat(RequestCodec.celestia(binary)).isEmpty();
     }
@@ -68,7 +70,7 @@ class CelestiaRequestTest {
     @ParameterizedTest
     @MethodSource
     void signed(SignRawBytes request) {
-        assertThat(RequestLimits.violation(request)).isEmpty();
+        assertThat(violation(request)).isEmpty();
     }
 
     static List<SignRawBytes> refused() {
@@ -103,8 +105,12 @@ class CelestiaRequestTest {
     @ParameterizedTest
     @MethodSource
     void refused(SignRawBytes request) {
-        assertThat(RequestLimits.violation(request))
+        assertThat(violation(request))
                 .hasValueSatisfying(reason -> assertThat(reason).isNotBlank().doesNotContain("\n"));
+    }
+
+    private static Optional<String> violation(SignRawBytes request) {
+        return RequestLimits.violation(request).or(() -> Network.ofRawBytes().violation(request));
     }
 
     private static ByteString text(String text) {

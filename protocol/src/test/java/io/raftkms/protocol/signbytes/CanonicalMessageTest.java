@@ -77,7 +77,7 @@ class CanonicalMessageTest {
         "chain id that is not UTF-8, 2a003201ff",
         "timestamp twice, 2a002a00",
         "fields out of order, 2a000801",
-        "vote without timestamp, 0801110100000000000000",
+        "vote of an unknown type without timestamp, 0803110100000000000000",
         "proposal of type 1, 080132003a0163",
         "proposal without timestamp, 08203a0163",
         "unknown field, 2a00782a",

@@ -14,6 +14,7 @@ import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.PhaseTimes;
@@ -272,6 +273,7 @@ public final class LeaderSigning {
         String chain = asked.key().chainId();
         Optional<Reason> refusal = conditions.allowsRawBytes(chain)
                 ? RequestLimits.violation(asked.request())
+                        .or(() -> Network.ofRawBytes().violation(asked.request()))
                         .map(ReasonCode.INVALID_REQUEST::because)
                         .or(() -> release.whyUnsignable(asked))
                 : Optional.of(ReasonCode.RAW_BYTES_OFF.because(

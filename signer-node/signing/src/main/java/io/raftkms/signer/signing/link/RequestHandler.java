@@ -348,7 +348,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             return Optional.of(
                     ReasonCode.WRONG_CHAIN.because(settings.chainId(), PrintableText.quote(request.chainId())));
         }
-        Optional<String> violation = RequestLimits.violation(request);
+        Optional<String> violation = RequestLimits.violation(request).or(() -> Network.ofRawBytes().violation(request));
         if (violation.isPresent()) {
             return violation.map(ReasonCode.INVALID_REQUEST::because);
         }
