@@ -283,7 +283,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
 
     /**
      * Repeats an enrolment whose outcome is unknown. The old signer is stopped by now, so the validator would miss blocks
-     * until the operator has started the command again.
+     * until the operator has started the command again. A refusal of the repetition is not final: the first attempt may
+     * have had an effect that this member does not show yet.
      *
      * @param enrolled the mark, if an earlier attempt has had its effect
      * @param limit counts from the first failure
@@ -295,9 +296,11 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             try {
                 return firstFailure.isEmpty() ? enrol.get() : enrolled.get().orElseGet(enrol);
             } catch (CommandException failed) {
+                if (firstFailure.isEmpty() && failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN) {
+                    throw failed;
+                }
                 firstFailure = OptionalLong.of(firstFailure.orElseGet(System::nanoTime));
-                if (failed.failures().get(0).code() != MessageCode.OUTCOME_UNKNOWN
-                        || System.nanoTime() - firstFailure.getAsLong() >= limit.toNanos()) {
+                if (System.nanoTime() - firstFailure.getAsLong() >= limit.toNanos()) {
                     throw failed;
                 }
             }
@@ -351,7 +354,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             Optional<String> needed = chain.require(rpc -> OtherValidators.whyNotEnough(rpc, address(key)));
             if (needed.isEmpty()) {
                 // Once the old signer is stopped, a block that this command waits for is a missed one.
-                needed = chain.require(rpc -> oldSignerStopped && HaltedChain.isOnTime(rpc, environment.clock())
+                long floor = height == null ? 0 : height;
+                needed = chain.require(rpc -> oldSignerStopped && HaltedChain.isOnTime(rpc, floor, environment.clock())
                                 ? Optional.<HaltedChain>empty()
                                 : HaltedChain.find(rpc, environment.clock()))
                         .map(halted -> "it is halted at height " + halted.waitsAt());

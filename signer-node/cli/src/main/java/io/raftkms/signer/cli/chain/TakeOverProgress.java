@@ -73,6 +73,8 @@ final class TakeOverProgress {
     /** Whether the last search for a vote has failed. */
     private boolean unreadable;
 
+    private boolean haltTold;
+
     /**
      * What was seen.
      *
@@ -122,7 +124,22 @@ final class TakeOverProgress {
             if (late) {
                 throw unfinished();
             }
+            if (waited.compareTo(CONNECT) >= 0) {
+                lookForHalt();
+            }
             pause();
+        }
+    }
+
+    /** The chain may have halted just before or after the enrolment. Without a state file, waiting does not help then. */
+    private void lookForHalt() {
+        if (!haltTold && state.filter(one -> one.withoutStateFile() != null).isPresent()) {
+            chain.halt().ifPresent(halt -> {
+                haltTold = true;
+                say.accept(halt + ". Without new blocks, RPC cannot confirm the mark. If the chain waits for this"
+                        + " validator, repeat this command without --height, with --chain-waits, and with the old"
+                        + " signer's state file in --state.");
+            });
         }
     }
 

@@ -227,6 +227,28 @@ public final class ChainReading {
                 + " cannot reach " + mark.asMark() + " without its votes. With this mark the chain halts.");
     }
 
+    /**
+     * Says that the chain is halted, or may be. Waits for a block only if the newest one is late.
+     *
+     * @return empty also if the chain cannot be read
+     */
+    public Optional<String> halt() {
+        try {
+            return tryRepeatedly(rpc -> {
+                try {
+                    return HaltedChain.isOnTime(rpc, 0, clock)
+                            ? Optional.empty()
+                            : HaltedChain.find(rpc, clock)
+                                    .map(halted -> "chain " + rpc.chainId() + " is halted at height " + halted.waitsAt());
+                } catch (HaltedChain.QuietException e) {
+                    return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage());
+                }
+            });
+        } catch (IOException unreadable) {
+            return Optional.empty();
+        }
+    }
+
     /** The chain, if it is halted at or below this height. Takes a block time or a few seconds only if it may be. */
     public Optional<HaltedChain> haltedUpTo(long height) {
         return read(rpc -> rpc.current().height() < height ? HaltedChain.find(rpc, clock) : Optional.empty());

@@ -27,6 +27,8 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     private static final Duration LONGEST_WATCH = Duration.ofSeconds(30);
     /** A header is one block older than its block, so on a running chain the newest one is one or two intervals old. */
     private static final int INTERVALS_ON_TIME = 3;
+    /** An earlier halt among the last blocks inflates their mean interval. */
+    private static final Duration OLDEST_ON_TIME = Duration.ofSeconds(30);
 
     /** No block has come, and no node shows the votes that would tell a halt from a wait for a transaction. */
     static final class QuietException extends IOException {
@@ -40,11 +42,17 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     /**
      * Whether the newest block is as recent as on a running chain. Unlike {@link #find}, this waits for no block, but it
      * trusts this host's clock and overlooks a halt that has only just begun.
+     *
+     * @param floor a height that the caller is about to close. The answer is false if the chain has no such block yet,
+     *     because an overlooked halt could then be at a closed height
      */
-    public static boolean isOnTime(ChainRpc chain, Clock clock) throws IOException, InterruptedException {
+    public static boolean isOnTime(ChainRpc chain, long floor, Clock clock) throws IOException, InterruptedException {
         NodeStatus newest = chain.current();
         Duration age = Duration.between(newest.time(), clock.instant());
-        return !age.isNegative() && age.compareTo(interval(chain, newest).multipliedBy(INTERVALS_ON_TIME)) < 0;
+        return newest.height() >= floor
+                && !age.isNegative()
+                && age.compareTo(OLDEST_ON_TIME) < 0
+                && age.compareTo(interval(chain, newest).multipliedBy(INTERVALS_ON_TIME)) < 0;
     }
 
     /**

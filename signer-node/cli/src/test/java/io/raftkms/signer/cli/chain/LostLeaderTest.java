@@ -31,6 +31,19 @@ class LostLeaderTest {
     }
 
     @Test
+    void enrolmentThatThisMemberShowsLateIsNoFailure() {
+        LedgerReport.Mark mark = ChainTakeOverCommand.despiteLostLeader(
+                () -> {
+                    throw new CommandException(
+                            ++attempts == 1 ? MessageCode.OUTCOME_UNKNOWN : MessageCode.ENROLMENT_REFUSED, "an attempt");
+                },
+                () -> Optional.of(MARK).filter(shown -> attempts == 2),
+                AMPLE);
+
+        assertThat(mark).isEqualTo(MARK);
+    }
+
+    @Test
     void refusalIsFinal() {
         assertThatThrownBy(() -> enrol(MessageCode.ENROLMENT_REFUSED, Optional.of(MARK), AMPLE))
                 .isInstanceOf(CommandException.class);

@@ -38,7 +38,19 @@ class HaltedChainTest {
     @ParameterizedTest
     @CsvSource({"-1, false", "0, true", "2999, true", "3000, false"})
     void onlyARecentBlockSparesTheWaitForTheNext(long ageMillis, boolean onTime) throws Exception {
-        assertThat(HaltedChain.isOnTime(chain, after(ageMillis))).isEqualTo(onTime);
+        assertThat(HaltedChain.isOnTime(chain, 100, after(ageMillis))).isEqualTo(onTime);
+    }
+
+    @Test
+    void markAboveTheNewestBlockDoesNotSpareTheWait() throws Exception {
+        assertThat(HaltedChain.isOnTime(chain, 101, after(0))).isFalse();
+    }
+
+    @Test
+    void earlierHaltDoesNotMakeAnOldBlockRecent() throws Exception {
+        node.times(height -> FakeNode.GENESIS.plusSeconds(height < 95 ? height - 3600 : height));
+
+        assertThat(HaltedChain.isOnTime(chain, 100, after(30_000))).isFalse();
     }
 
     @Test
@@ -64,6 +76,16 @@ class HaltedChainTest {
                 .singleElement()
                 .asString()
                 .startsWith("warning: chain chain-1 may be halted: no block has come after 100");
+    }
+
+    @Test
+    void haltIsFoundOnceTheNewestBlockIsLate() {
+        node.times(100, FakeNode.GENESIS.plusSeconds(100), Duration.ofMillis(1));
+
+        assertThat(new ChainReading(CHAIN, List.of(node.uri()), after(0), line -> {}).halt())
+                .isEmpty();
+        assertThat(new ChainReading(CHAIN, List.of(node.uri()), after(1000), line -> {}).halt())
+                .contains("chain chain-1 is halted at height 101");
     }
 
     private static Clock after(long millis) {
