@@ -38,6 +38,7 @@
     <!-- The newest 4.2 whose native epoll jars are on Maven Central. -->
     <netty.version>4.2.18.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <jblst.version>0.3.17</jblst.version>
     <protobuf.version>4.36.2</protobuf.version>
     <jackson.version>2.22.4</jackson.version>
     <tomlj.version>2.2.0</tomlj.version>
@@ -203,6 +204,18 @@
         <groupId>org.bouncycastle</groupId>
         <artifactId>bcutil-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>tech.pegasys</groupId>
+        <artifactId>jblst</artifactId>
+        <version>${jblst.version}</version>
+        <!-- None of its classes uses Guava. -->
+        <exclusions>
+          <exclusion>
+            <groupId>com.google.guava</groupId>
+            <artifactId>guava</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>

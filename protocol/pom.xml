@@ -24,6 +24,11 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-jdk18on</artifactId>
     </dependency>
+    <!-- BLS12-381 by blst, the C library that CometBFT uses: far faster than Bouncy Castle, and its secrets can be wiped. -->
+    <dependency>
+      <groupId>tech.pegasys</groupId>
+      <artifactId>jblst</artifactId>
+    </dependency>
     <!-- Scalars of Ed25519 for threshold keys; those of Bouncy Castle are private. Tests compare our points with its own. -->
     <dependency>
       <groupId>cafe.cryptography</groupId>

@@ -1,20 +1,16 @@
 package io.raftkms.protocol;
 
 import com.google.protobuf.ByteString;
-import java.math.BigInteger;
+import java.util.HexFormat;
 import java.util.Optional;
-import org.bouncycastle.crypto.bls.BLS12_381BasicScheme;
-import org.bouncycastle.crypto.bls.BLS12_381G1;
-import org.bouncycastle.crypto.bls.BLS12_381Serialization;
-import org.bouncycastle.math.ec.ECPoint;
 
 /**
  * BLS signatures on the curve BLS12-381 as CometBFT uses them: the basic scheme of {@code
  * draft-irtf-cfrg-bls-signature}, public keys in G1, signatures in G2. Public keys are uncompressed points, signatures
  * compressed ones.
  *
- * <p>Bouncy Castle needs some ten times as long as the C library blst, but nothing that has to be unpacked and loaded:
- * members run with a read-only file system.
+ * <p>The native library {@link Blst} does the work. It is loaded at the first calculation, so a process without a BLS
+ * key does not pay for it. On a host that cannot load it, {@link BouncyBls} gives the same results, far more slowly.
  */
 public final class Bls12381 {
     /** Length of a private key, a number from 1 to the group order, big-endian. */
@@ -22,65 +18,67 @@ public final class Bls12381 {
 
     public static final int SIGNATURE_BYTES = 96;
 
+    private static final byte[] ORDER =
+            HexFormat.of().parseHex("73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000001");
+
+    /** The runtime initializes this class at its first use. */
+    private static final class Loaded {
+        static final Optional<String> FAILURE = Blst.load();
+        static final BlsLibrary LIBRARY = FAILURE.isEmpty() ? new Blst() : new BouncyBls();
+    }
+
     private Bls12381() {}
 
-    /** Whether the secret is neither 0 nor above the group order: cheaper than to calculate the public key. */
+    /** Whether the secret is above 0 and below the group order. Takes constant time and makes no copy. */
     public static boolean isSecret(byte[] secret) {
-        BigInteger scalar = new BigInteger(1, secret);
-        return scalar.signum() > 0 && scalar.compareTo(BLS12_381G1.ORDER) < 0;
+        if (secret.length != SECRET_BYTES) {
+            return false;
+        }
+        int bits = 0;
+        int borrow = 0;
+        for (int i = SECRET_BYTES - 1; i >= 0; i--) {
+            bits |= secret[i];
+            borrow = (Byte.toUnsignedInt(secret[i]) - Byte.toUnsignedInt(ORDER[i]) - borrow) >>> 31;
+        }
+        return bits != 0 && borrow == 1;
     }
 
     /** The public key; empty if this is no secret. */
     public static Optional<ConsensusPublicKey> publicKey(byte[] secret) {
-        if (!isSecret(secret)) {
-            return Optional.empty();
-        }
-        ECPoint point = BLS12_381BasicScheme.skToPk(new BigInteger(1, secret)).normalize();
-        ByteString x = ByteString.copyFrom(point.getAffineXCoord().getEncoded());
-        ByteString y = ByteString.copyFrom(point.getAffineYCoord().getEncoded());
-        return Optional.of(new ConsensusPublicKey(KeyType.BLS12_381, x.concat(y)));
+        return isSecret(secret)
+                ? Optional.of(new ConsensusPublicKey(KeyType.BLS12_381, Loaded.LIBRARY.publicKey(secret)))
+                : Optional.empty();
     }
 
     /**
-     * Signs a message. Copies of the secret stay in memory until they are overwritten, since Java's big numbers cannot
-     * be wiped.
+     * Signs a message.
      *
-     * @param secret one that has a public key
+     * @throws IllegalArgumentException if the secret has no public key
      */
     public static byte[] sign(byte[] secret, byte[] message) {
-        return BLS12_381Serialization.compressG2(BLS12_381BasicScheme.sign(new BigInteger(1, secret), message));
+        if (!isSecret(secret)) {
+            throw new IllegalArgumentException("not a private key of BLS12-381");
+        }
+        return Loaded.LIBRARY.sign(secret, message);
     }
 
     /**
-     * Verifies signatures under one public key, which is decoded once. No signature verifies under bytes that are not a
-     * point of the group.
+     * A warning for the operator if this host cannot load the native library; else empty. Loads the library, so call it
+     * only for a BLS key.
+     */
+    public static Optional<String> slownessWarning() {
+        return Loaded.FAILURE.map(
+                cause -> "BLS signatures are slow on this host, because the library blst cannot be loaded: " + cause);
+    }
+
+    /**
+     * Verifies signatures under one public key. No signature verifies under bytes that are not a point of the group.
      *
      * @throws IllegalArgumentException for a key of another type
      */
     static SignatureVerifier verifier(ConsensusPublicKey key) {
-        Optional<ECPoint> point = point(key.bytesOf(KeyType.BLS12_381));
-        return (bytes, signature) -> {
-            if (point.isEmpty() || signature.size() != SIGNATURE_BYTES) {
-                return false;
-            }
-            try {
-                return BLS12_381BasicScheme.verify(
-                        point.get(), bytes.toByteArray(), BLS12_381Serialization.decompressG2(signature.toByteArray()));
-            } catch (IllegalArgumentException e) {
-                return false;
-            }
-        };
-    }
-
-    /** The first bits mark other encodings; with one of them set, the number is no coordinate. */
-    private static Optional<ECPoint> point(ByteString key) {
-        int half = key.size() / 2;
-        BigInteger x = new BigInteger(1, key.substring(0, half).toByteArray());
-        BigInteger y = new BigInteger(1, key.substring(half).toByteArray());
-        try {
-            return Optional.of(BLS12_381G1.createCurve().createPoint(x, y)).filter(BLS12_381BasicScheme::keyValidate);
-        } catch (IllegalArgumentException e) {
-            return Optional.empty();
-        }
+        ByteString point = key.bytesOf(KeyType.BLS12_381);
+        return (bytes, signature) -> signature.size() == SIGNATURE_BYTES
+                && Loaded.LIBRARY.verifies(point, bytes.toByteArray(), signature.toByteArray());
     }
 }

@@ -86,6 +86,21 @@ class Bls12381Test {
             })
     void numberOutsideTheGroupIsNoKey(String secret) {
         assertThat(Bls12381.publicKey(hex(secret))).isEmpty();
+        assertThatIllegalArgumentException().isThrownBy(() -> Bls12381.sign(hex(secret), new byte[0]));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "0000000000000000000000000000000000000000000000000000000000000001",
+                "72ffffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff",
+                "73eda753299d7d483339d80809a1d80553bda402fffe5bfeffffffff00000000",
+            })
+    void everyNumberBelowTheOrderIsAKey(String secret) {
+        ConsensusPublicKey key = Bls12381.publicKey(hex(secret)).orElseThrow();
+        ByteString signature = ByteString.copyFrom(Bls12381.sign(hex(secret), MESSAGE.toByteArray()));
+
+        assertThat(SignatureVerifier.of(key).verifies(MESSAGE, signature)).isTrue();
     }
 
     @Test
