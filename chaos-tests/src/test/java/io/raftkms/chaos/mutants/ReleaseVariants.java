@@ -148,9 +148,9 @@ final class ReleaseVariants {
 
     private static Edit unknownKind() {
         return new Edit(
-                "protocol/src/main/java/io/raftkms/protocol/privval/CelestiaPayload.java",
-                "return Optional.of(\"raw bytes with the unique id \" + PrintableText.quote(uniqueId) + \" are not signed\");",
-                "return Optional.empty();");
+                "protocol/src/main/java/io/raftkms/protocol/network/Network.java",
+                "if (!kinds().contains(raw.uniqueId())) {",
+                "if (!kinds().contains(raw.uniqueId())) { return Optional.empty(); } else if (raw == null) {");
     }
 
     /** Also removes the second safeguard: at the release, an extension needs a precommit for a block. */

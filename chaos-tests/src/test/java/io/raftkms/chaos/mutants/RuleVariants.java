@@ -22,10 +22,10 @@ final class RuleVariants {
      */
     static final List<Edit> SECOND_VERSION = List.of(new Edit(
             RULE,
-            "state.map(key -> decide(key, request))",
+            "state.map(key -> decide(version, key, request))",
             "state.map(key -> version > 3 && request.at().height() - key.mark().height() > "
                     + DifferentRules.NARROW
-                    + " ? refuse(RefusalReason.BEYOND_JUMP_LIMIT, key) : decide(key, request))"));
+                    + " ? refuse(RefusalReason.BEYOND_JUMP_LIMIT, key) : decide(version, key, request))"));
 
     private RuleVariants() {}
 

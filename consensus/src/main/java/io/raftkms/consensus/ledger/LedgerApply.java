@@ -41,6 +41,7 @@ import java.util.function.UnaryOperator;
  *     file, {@link MarkTrust#WITHOUT_FILE}
  * <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
  * <tr><td>rotate<td colspan=3>{@link Rotation}
+ * <tr><td>enrol, unseal, rotate<td>the key's other form may sign, or has a higher mark: {@link TwinKeys}<td>refused<td>none
  * <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
  * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
  * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
@@ -80,7 +81,8 @@ final class LedgerApply {
             return noMove(next, new Answer.Returned(open.isPresent()));
         }
         if (command instanceof Command.Enrol enrol) {
-            return enrol(state, entry.version(), enrol, index);
+            return TwinKeys.guard(
+                    state, enrol.key(), enrol(state, entry.version(), enrol, index), Answer.EnrolmentRefused::new);
         }
         if (command instanceof Command.Pause pause) {
             return change(
@@ -100,7 +102,8 @@ final class LedgerApply {
             return define(state, define, index);
         }
         if (command instanceof Command.Rotate rotate) {
-            return Rotation.apply(state, rotate, index);
+            return TwinKeys.guard(
+                    state, rotate.successorId(), Rotation.apply(state, rotate, index), Answer.Refused::new);
         }
         if (command instanceof Command.Noop) {
             return noMove(state, new Answer.Done());
@@ -152,8 +155,11 @@ final class LedgerApply {
         if (before.isPresent()) {
             return noMove(state, again(before.get(), enrolment));
         }
-        if (enrolment instanceof Enrolment.Floor floor && !MarkCommands.provesItsPosition(key, floor)) {
-            return noMove(state, refused(MarkCommands.otherBytesText(key, floor)));
+        Optional<String> fault = enrolment instanceof Enrolment.Floor floor
+                ? MarkCommands.faultOfBytes(version, key, floor)
+                : Optional.empty();
+        if (fault.isPresent()) {
+            return noMove(state, refused(fault.get()));
         }
         if (state.keys().size() >= LedgerState.MAX_KEYS) {
             return noMove(state, refused("the ledger is full: " + LedgerState.MAX_KEYS + " keys are enrolled"));

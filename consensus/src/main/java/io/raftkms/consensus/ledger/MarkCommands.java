@@ -61,7 +61,7 @@ final class MarkCommands {
 
     static Transition apply(LedgerState state, Entry entry, long index) {
         Command command = entry.command();
-        Origin origin = new Origin(entry.version() >= KnownVersions.firstWithUnconfirmedMarks(), state.since(index));
+        Origin origin = new Origin(entry.version(), state.since(index));
         if (command instanceof Command.Raise raise) {
             return raise(state, raise, origin);
         }
@@ -72,7 +72,7 @@ final class MarkCommands {
             return seal(state, seal.key());
         }
         if (command instanceof Command.Unseal unseal) {
-            return unseal(state, unseal, origin);
+            return TwinKeys.guard(state, unseal.key(), unseal(state, unseal, origin), Answer.Refused::new);
         }
         if (command instanceof Command.Confirm confirm) {
             return confirm(state, confirm);
@@ -95,8 +95,9 @@ final class MarkCommands {
         if (key.sealed()) {
             return refused(state, sealedText(key), key);
         }
-        if (!provesItsPosition(command.key(), floor)) {
-            return refused(state, otherBytesText(command.key(), floor), key);
+        Optional<String> fault = faultOfBytes(origin.version(), command.key(), floor);
+        if (fault.isPresent()) {
+            return refused(state, fault.get(), key);
         }
         if (key.lacksStateFile() && command.chainWaits()) {
             return refused(
@@ -245,8 +246,9 @@ final class MarkCommands {
                             + "; to raise the mark, run raftkms state raise",
                     key);
         }
-        if (!provesItsPosition(command.key(), floor)) {
-            return refused(state, otherBytesText(command.key(), floor), key);
+        Optional<String> fault = faultOfBytes(origin.version(), command.key(), floor);
+        if (fault.isPresent()) {
+            return refused(state, fault.get(), key);
         }
         int order = floor.at().compareTo(key.mark());
         if (command.withoutFile()) {
@@ -300,25 +302,26 @@ final class MarkCommands {
     /**
      * The entry that sets a mark from outside.
      *
-     * @param doubts whether its version has unconfirmed marks
      * @param since as in {@link Doubt}
      */
-    private record Origin(boolean doubts, long since) {
+    private record Origin(int version, long since) {
         KeyState doubted(KeyState key, boolean chainWaits) {
+            boolean doubts = version >= KnownVersions.firstWithUnconfirmedMarks();
             return doubts ? key.doubted(chainWaits ? MarkTrust.WAITING_CHAIN : MarkTrust.NONE, since) : key;
         }
     }
 
-    /** True if the floor has no bytes, or if its bytes are for the key's chain and the floor's position. */
-    static boolean provesItsPosition(KeyId key, Enrolment.Floor floor) {
-        return floor.signBytes().isEmpty()
-                || DoubleSignRule.wellFormed(
-                        key, new Reservation(floor.at(), floor.signBytes().get()));
-    }
-
-    static String otherBytesText(KeyId key, Enrolment.Floor floor) {
-        return "the sign bytes in the state file are not those of a vote or proposal at " + floor.at() + " on chain "
-                + key.chainId();
+    /** Why an entry of this version cannot have the bytes of the floor; empty if it can, or if the floor has none. */
+    static Optional<String> faultOfBytes(int version, KeyId key, Enrolment.Floor floor) {
+        return floor.signBytes()
+                .map(bytes -> new Reservation(floor.at(), bytes))
+                .filter(signed -> !DoubleSignRule.wellFormed(version, key, signed))
+                .map(signed -> DoubleSignRule.wellFormed(key, signed)
+                        ? "the sign bytes in the state file have a form that needs log entries of version "
+                                + KnownVersions.firstWithSignBytesOfForks()
+                                + "; run raftkms cluster finalize-upgrade, then this command again"
+                        : "the sign bytes in the state file are not those of a vote or proposal at " + floor.at()
+                                + " on chain " + key.chainId());
     }
 
     static String sealedText(KeyState key) {

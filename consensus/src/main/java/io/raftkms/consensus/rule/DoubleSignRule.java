@@ -15,7 +15,7 @@ import java.util.Optional;
  * <tr><td>1<td>key not enrolled on the chain<td>refuse: not enrolled
  * <tr><td>2<td>key sealed<td>refuse: sealed
  * <tr><td>3<td>key paused for the request's height, even if the same bytes were signed before<td>refuse: paused
- * <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and h/r/s<td>refuse: malformed
+ * <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and h/r/s (before version 4: in upstream's form)<td>refuse: malformed
  * <tr><td><td>In rows 5 to 7, an open {@link Guess} is not reused but reserved, after rows 11 and 12; anything else is
  *     refused: guessed<td>
  * <tr><td>5<td>h/r/s is reserved, same bytes<td>reuse
@@ -53,7 +53,7 @@ public final class DoubleSignRule {
     /**
      * Decides by one version of the rule. A command in the log is always decided by the version of its entry.
      *
-     * @param version the entry's version. So far it makes no difference here: {@link KnownVersions} says what differs
+     * @param version the entry's version; {@link KnownVersions} says what differs
      * @param state the key's state, empty if it is not enrolled
      * @throws IllegalArgumentException if the version is unknown
      */
@@ -61,7 +61,7 @@ public final class DoubleSignRule {
         if (!KnownVersions.includes(version)) {
             throw new IllegalArgumentException("no rule of version " + version);
         }
-        return state.map(key -> decide(key, request))
+        return state.map(key -> decide(version, key, request))
                 .orElseGet(() -> new Decision.Refuse(RefusalReason.NOT_ENROLLED, HeightRoundStep.ZERO));
     }
 
@@ -79,21 +79,27 @@ public final class DoubleSignRule {
      * True if the bytes are the canonical sign bytes of a vote or proposal on the key's chain at the stated position.
      */
     public static boolean wellFormed(KeyId key, Reservation request) {
+        return wellFormed(KnownVersions.firstWithSignBytesOfForks(), key, request);
+    }
+
+    /** As {@link #wellFormed(KeyId, Reservation)}, for an entry of this version. */
+    public static boolean wellFormed(int version, KeyId key, Reservation request) {
         return CanonicalMessage.parse(request.signBytes())
+                .filter(message -> message.isStock() || version >= KnownVersions.firstWithSignBytesOfForks())
                 .filter(message -> message.chainId().equals(key.chainId()))
                 .flatMap(CanonicalMessage::at)
                 .filter(request.at()::equals)
                 .isPresent();
     }
 
-    private static Decision decide(KeyState key, Reservation request) {
+    private static Decision decide(int version, KeyState key, Reservation request) {
         if (key.sealed()) {
             return refuse(RefusalReason.SEALED, key);
         }
         if (paused(key, request)) {
             return refuse(RefusalReason.PAUSED, key);
         }
-        if (!wellFormed(key.key(), request)) {
+        if (!wellFormed(version, key.key(), request)) {
             return refuse(RefusalReason.MALFORMED, key);
         }
         Optional<Reservation> stored = key.recent().at(request.at());

@@ -1,6 +1,7 @@
 package io.raftkms.consensus.rule;
 
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 
 /**
  * The versions of log entries that this build can read and decide. Tests simulate another build by replacing only this
@@ -12,7 +13,7 @@ import io.raftkms.protocol.KeyType;
  * <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
  * <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
  * <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as version 2
- * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}<td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
+ * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks<td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
  * </table>
  */
 public final class KnownVersions {
@@ -30,6 +31,11 @@ public final class KnownVersions {
             case BLS12_381, ML_DSA_65 -> 2;
             case SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED -> 4;
         };
+    }
+
+    /** The first version that accepts sign bytes that are not {@link CanonicalMessage#isStock stock}. */
+    public static int firstWithSignBytesOfForks() {
+        return 4;
     }
 
     /** The first version whose commands leave marks from outside in {@link Doubt}. */

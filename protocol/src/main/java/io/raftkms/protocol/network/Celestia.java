@@ -9,7 +9,6 @@ import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.SignBytes;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -85,16 +84,9 @@ record Celestia() implements Network {
 
     @Override
     public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
-        if (!signBytes.startsWith(SignBytes.CELESTIA_DOMAIN)) {
-            return Optional.empty();
-        }
-        try {
-            ByteString body = signBytes.substring(SignBytes.CELESTIA_DOMAIN.size()).newCodedInput().readBytes();
-            return RequestCodec.celestia(new RawBytes(body))
-                    .filter(request -> request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
-        } catch (IOException | IllegalArgumentException otherBytes) {
-            return Optional.empty();
-        }
+        return SignBytes.fieldsOfCelestiaRawBytes(signBytes)
+                .flatMap(fields -> RequestCodec.celestia(new RawBytes(fields)))
+                .filter(request -> request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
     }
 
     @Override

@@ -16,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * BNB Greenfield (greenfield-cometbft v1.3.2) signs votes and proposals as upstream does. Before a proposal its nodes ask for a
@@ -30,6 +29,9 @@ import java.util.OptionalLong;
  */
 record Greenfield() implements Network {
     private static final String REVEAL = "randaoReveal";
+
+    /** A proposer has voted at the height before, unless it has just missed a few blocks. */
+    private static final long MOST_HEIGHTS_AHEAD = 10;
 
     @Override
     public String name() {
@@ -55,6 +57,11 @@ record Greenfield() implements Network {
     public boolean isShownBy(PrivvalRequest message) {
         return (message instanceof Ping || message instanceof RawBytes)
                 && !read(message, "").equals(message);
+    }
+
+    @Override
+    public boolean isRuledOutBy(PrivvalRequest message) {
+        return message instanceof Ping ping && ping.body().isEmpty();
     }
 
     @Override
@@ -99,8 +106,8 @@ record Greenfield() implements Network {
 
     /** A reveal far ahead of the chain gives away future randomness. */
     @Override
-    public OptionalLong heightOf(SignRawBytes request) {
-        return OptionalLong.of(height(request));
+    public boolean isPremature(SignRawBytes request, long markHeight) {
+        return height(request) - markHeight > MOST_HEIGHTS_AHEAD;
     }
 
     @Override

@@ -16,7 +16,6 @@ import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.SignBytes;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -156,6 +155,11 @@ public interface Network {
         return false;
     }
 
+    /** Whether no node of this network sends such a message, although it may vote as this network does. */
+    default boolean isRuledOutBy(PrivvalRequest message) {
+        return false;
+    }
+
     // Votes and proposals.
 
     /** Decodes a message. Tags 7 and 9 are left to {@link #read}, because they are read even without the setting. */
@@ -184,6 +188,11 @@ public interface Network {
     /** The raw bytes that are signed along with a precommit, and never without it. */
     default Optional<SignRawBytes> secondExtension(SignVote request) {
         return Optional.empty();
+    }
+
+    /** Whether a {@link #secondExtension} states something that a signer cannot check, and so goes into the audit log. */
+    default boolean needsRecord(SignRawBytes secondExtension) {
+        return false;
     }
 
     // Raw bytes.
@@ -232,9 +241,9 @@ public interface Network {
         return Optional.empty();
     }
 
-    /** The height that raw bytes without a {@link #violation} belong to, if they must not be signed long before it. */
-    default OptionalLong heightOf(SignRawBytes request) {
-        return OptionalLong.empty();
+    /** Whether raw bytes without a {@link #violation} must wait until the key's mark is higher than this height. */
+    default boolean isPremature(SignRawBytes request, long markHeight) {
+        return false;
     }
 
     /** The reply to a message that {@link #read} has made a ping. */

@@ -92,7 +92,15 @@ record Polygon() implements Network {
 
     @Override
     public Optional<SignRawBytes> secondExtension(SignVote request) {
-        return request.vote().secondExtension().map(bytes -> new SignRawBytes(request.chainId(), bytes, "secondExtension"));
+        return request.vote()
+                .secondExtension()
+                .map(bytes -> new SignRawBytes(
+                        request.chainId(), bytes, isCheckpoint(bytes) ? "checkpoint" : "secondExtension"));
+    }
+
+    @Override
+    public boolean needsRecord(SignRawBytes secondExtension) {
+        return isCheckpoint(secondExtension.rawBytes());
     }
 
     @Override
@@ -102,7 +110,7 @@ record Polygon() implements Network {
                     .secondExtension()
                     .filter(bytes -> !bytes.isEmpty()
                             && !bytes.equals(placeholder(sign.chainId(), sign.vote().height()))
-                            && !(bytes.size() == CHECKPOINT_BYTES && bytes.startsWith(CHECKPOINT)))
+                            && !isCheckpoint(bytes))
                     .map(bytes -> "the second vote extension of " + bytes.size()
                             + " bytes is neither a checkpoint nor the placeholder for this height and chain");
         }
@@ -112,6 +120,10 @@ record Polygon() implements Network {
     @Override
     public SimulatedNode node() {
         return new Node();
+    }
+
+    private static boolean isCheckpoint(ByteString bytes) {
+        return bytes.size() == CHECKPOINT_BYTES && bytes.startsWith(CHECKPOINT);
     }
 
     private static boolean lacksSecondExtension(SignVote request) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.Fields;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
@@ -68,6 +69,12 @@ record Sei() implements Network {
     }
 
     private record Node() implements SimulatedNode {
+        /** Sei has no vote extensions. */
+        @Override
+        public Dialect dialect() {
+            return Dialect.V0_34;
+        }
+
         @Override
         public byte[] encode(PrivvalRequest request, ByteString validatorAddress) {
             byte[] stock = RequestCodec.encode(request, validatorAddress);

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 public final class SignBytes {
     /** The prefix of Celestia's raw bytes (CIP-40). */
-    public static final ByteString CELESTIA_DOMAIN = ByteString.copyFromUtf8("COMET::RAW_BYTES::SIGN");
+    private static final ByteString CELESTIA_DOMAIN = ByteString.copyFromUtf8("COMET::RAW_BYTES::SIGN");
 
     private SignBytes() {}
 
@@ -57,18 +57,14 @@ public final class SignBytes {
                 .build()));
     }
 
-    /** The chain of bytes that {@link #celestiaRawBytes} has made; empty for any other bytes. */
-    public static Optional<String> chainOfCelestiaRawBytes(ByteString bytes) {
+    /** The message behind the prefix of Celestia's raw bytes; empty if the bytes do not begin that way. */
+    public static Optional<ByteString> fieldsOfCelestiaRawBytes(ByteString bytes) {
         if (!bytes.startsWith(CELESTIA_DOMAIN)) {
             return Optional.empty();
         }
         try {
-            CanonicalWire.RawBytes raw = CanonicalWire.RawBytes.parseFrom(
-                    bytes.substring(CELESTIA_DOMAIN.size()).newCodedInput().readBytes());
-            return Optional.of(raw.getChainId())
-                    .filter(chain -> celestiaRawBytes(chain, raw.getRawBytes(), raw.getUniqueId())
-                            .equals(bytes));
-        } catch (IOException | IllegalArgumentException e) {
+            return Optional.of(bytes.substring(CELESTIA_DOMAIN.size()).newCodedInput().readBytes());
+        } catch (IOException e) {
             return Optional.empty();
         }
     }

@@ -46,10 +46,12 @@ class ReasonAdviceTest {
             case CONFLICT -> "audit conflicts";
             case BEYOND_JUMP_LIMIT, UNCONFIRMED -> "state raise";
             case GUESSED -> "state free";
+            case UPGRADE_NOT_FINAL -> "cluster finalize-upgrade";
             case RELAY_LACKS_CHAIN -> "cluster relay renew";
             case WRONG_CHAIN,
                     SEVERAL_KEYS,
                     ABOVE_MAX_HEIGHT,
+                    WRONG_NETWORK,
                     RAW_BYTES_OFF,
                     KEY_NOT_CONFIGURED,
                     UNKNOWN_HOST,
@@ -66,6 +68,7 @@ class ReasonAdviceTest {
                     STEP_REGRESSION,
                     MALFORMED,
                     INVALID_REQUEST,
+                    RAW_BYTES_TOO_EARLY,
                     KEY_CANNOT_SIGN,
                     LEADER_TOO_OLD,
                     RELAY_REVOKED,

@@ -370,6 +370,11 @@ public final class LedgerCommands implements RouteGroup {
         }
         LedgerState now = member.ledger();
         long next = member.status().appliedIndex() + 1;
+        if (upgrade.isDue(command)) {
+            // The first enrolment follows an upgrade, and only the newest version reads the sign bytes of forks.
+            now = now.apply(new Entry(now.version(), new Command.FinalizeUpgrade(KnownVersions.newest())), next++)
+                    .next();
+        }
         Entry entry = new Entry(Math.max(now.version(), command.firstVersion()), command);
         return now.apply(entry, next).answer();
     }

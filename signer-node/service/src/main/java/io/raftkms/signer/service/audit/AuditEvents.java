@@ -44,6 +44,9 @@ import java.util.function.Consumer;
 final class AuditEvents {
     private static final int MAX_TEXT = 2000;
 
+    /** Raw bytes up to this size are recorded in full, such as a checkpoint. Longer ones are known by their hash. */
+    private static final int MAX_RAW_BYTES = 256;
+
     private AuditEvents() {}
 
     /** An event on its way to the chain. */
@@ -173,6 +176,9 @@ final class AuditEvents {
             key(fields, key);
             fields.put("validator", text(validator));
             asked(fields, asked);
+            if (asked.rawBytes().size() <= MAX_RAW_BYTES) {
+                fields.put("raw_bytes", hex(asked.rawBytes()));
+            }
             fields.put("decision", refusal.isPresent() ? "refuse" : "sign");
             refusal.ifPresent(reason -> fields.put("reason", text(reason.sentence()))
                     .put("code", reason.code().word()));
@@ -208,6 +214,9 @@ final class AuditEvents {
             }
             fields.put("signature", hex(signature.signature()));
             signature.extensionSignature().ifPresent(extension -> fields.put("extension_signature", hex(extension)));
+            signature
+                    .secondExtensionSignature()
+                    .ifPresent(second -> fields.put("second_extension_signature", hex(second)));
             chain.append("release", fields.put("ms", took.toMillis()));
         };
     }
@@ -300,17 +309,18 @@ final class AuditEvents {
      * What the sign bytes of a vote or proposal contain, besides chain and position.
      *
      * @param polRound proof-of-lock round of a proposal; a vote has none
+     * @param blob the blob of a proposal, or {@link BlockId#NIL}
      */
-    private record Proposed(BlockId block, Instant time, OptionalLong polRound) {
+    private record Proposed(BlockId block, Instant time, OptionalLong polRound, BlockId blob) {
         /** Empty for anything other than a vote or a proposal. */
         static Optional<Proposed> of(ByteString signBytes) {
             return CanonicalMessage.parse(signBytes).flatMap(message -> {
                 if (message instanceof CanonicalVote vote) {
-                    return Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty()));
+                    return Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
                 }
                 return message instanceof CanonicalProposal proposal
                         ? Optional.of(new Proposed(
-                                proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound())))
+                                proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound()), proposal.blobId()))
                         : Optional.empty();
             });
         }
@@ -322,6 +332,9 @@ final class AuditEvents {
                 found.add("block " + AuditEvents.block(block) + " / " + AuditEvents.block(other.block));
             } else if (!block.equals(other.block)) {
                 found.add("parts of the same block");
+            }
+            if (!blob.equals(other.blob)) {
+                found.add("blob " + AuditEvents.block(blob) + " / " + AuditEvents.block(other.blob));
             }
             if (!polRound.equals(other.polRound)) {
                 found.add("POL round " + text(polRound) + " / " + text(other.polRound));

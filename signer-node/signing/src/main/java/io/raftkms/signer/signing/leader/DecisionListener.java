@@ -17,7 +17,8 @@ public interface DecisionListener {
     void answered(KeyId key, String validator, Reservation asked, Decision decision, LedgerState ledger);
 
     /**
-     * The leader signed or refused Celestia's raw bytes, of which the log knows nothing.
+     * The leader signed or refused raw bytes, or signed a second extension that needs a record. The log knows nothing of
+     * either.
      *
      * @param validator the link that asked
      * @param refusal the reason; empty if they were signed

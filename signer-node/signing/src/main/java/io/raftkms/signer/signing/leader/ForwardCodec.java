@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.privval.RequestLimits;
@@ -37,9 +38,11 @@ public final class ForwardCodec {
     /** @param relayInstance names the copy of a relay that asks */
     public static byte[] encode(LeaderRequest request, String relayInstance) {
         ConsensusPublicKey key = request.key().publicKey();
-        return ForwardedRequest.newBuilder()
-                .setConnection(request instanceof SigningRequest signing ? signing.connection() : 0)
-                .setPrivvalMessage(ByteString.copyFrom(RequestCodec.encode(request.request())))
+        ByteString body = ByteString.copyFrom(RequestCodec.encode(request.request()));
+        ForwardedRequest.Builder message = request.request() instanceof PrivvalRequest.Sign sign && !sign.isStock()
+                ? ForwardedRequest.newBuilder().setForkMessage(body)
+                : ForwardedRequest.newBuilder().setPrivvalMessage(body);
+        return message.setConnection(request instanceof SigningRequest signing ? signing.connection() : 0)
                 .setKeyType(key.type().wireName())
                 .setPublicKey(key.bytes())
                 .setValidator(request.validator())
@@ -52,8 +55,9 @@ public final class ForwardCodec {
     public static LeaderRequest decodeRequest(byte[] bytes) throws ForwardFormatException {
         try {
             ForwardedRequest message = ForwardedRequest.parseFrom(bytes);
-            PrivvalRequest request =
-                    RequestCodec.decode(message.getPrivvalMessage().toByteArray());
+            PrivvalRequest request = message.getForkMessage().isEmpty()
+                    ? RequestCodec.decode(message.getPrivvalMessage().toByteArray())
+                    : ofFork(message.getForkMessage().toByteArray(), keyOf(message));
             Optional<String> violation = RequestLimits.violation(request);
             if (violation.isPresent()) {
                 throw new ForwardFormatException(violation.get(), null);
@@ -67,6 +71,12 @@ public final class ForwardCodec {
         } catch (InvalidProtocolBufferException | UndecodableMessageException | IllegalArgumentException e) {
             throw new ForwardFormatException("undecodable request: " + e.getMessage(), e);
         }
+    }
+
+    /** Reads a vote or proposal as the network does that it shows. The leader compares that with its own setting. */
+    private static PrivvalRequest ofFork(byte[] body, ConsensusPublicKey key) throws UndecodableMessageException {
+        PrivvalRequest stock = RequestCodec.decode(body);
+        return stock instanceof PrivvalRequest.Sign sign ? Network.of(sign, key).decode(body) : stock;
     }
 
     private static ConsensusPublicKey keyOf(ForwardedRequest message) {
@@ -144,6 +154,7 @@ public final class ForwardCodec {
                     .setSeconds(signed.timestamp().getEpochSecond())
                     .setNanos(signed.timestamp().getNano());
             signed.extensionSignature().ifPresent(body::setExtensionSignature);
+            signed.secondExtensionSignature().ifPresent(body::setSecondExtensionSignature);
             message.setSigned(body);
         } else if (result instanceof SignatureResult.Refused refused) {
             message.setRefused(ForwardedReply.Refused.newBuilder()
@@ -175,6 +186,9 @@ public final class ForwardCodec {
                             Instant.ofEpochSecond(signed.getSeconds(), signed.getNanos()),
                             signed.hasExtensionSignature()
                                     ? Optional.of(signed.getExtensionSignature())
+                                    : Optional.empty(),
+                            signed.hasSecondExtensionSignature()
+                                    ? Optional.of(signed.getSecondExtensionSignature())
                                     : Optional.empty());
                 case REFUSED ->
                     new SignatureResult.Refused(

@@ -130,8 +130,9 @@ public final class Guesses {
             boolean nextRound =
                     height == mark.height() ? round - mark.round() == 1 : height - mark.height() == 1 && round == 0;
             if (sameRound || (nextRound && mark.step() == Step.PRECOMMIT)) {
-                of(key).guess(new CanonicalVote(
-                        Step.PREVOTE.messageType(), height, round, block, clock.instant(), key.chainId()));
+                CanonicalVote stock = new CanonicalVote(
+                        Step.PREVOTE.messageType(), height, round, block, clock.instant(), key.chainId());
+                of(key).guess(conditions.network(key.chainId()).canonical(stock));
             }
         }
     }
@@ -167,7 +168,8 @@ public final class Guesses {
                         vote.round(),
                         vote.blockId(),
                         vote.timestamp(),
-                        vote.chainId()))
+                        vote.chainId(),
+                        vote.dated()))
                 : Optional.empty();
     }
 

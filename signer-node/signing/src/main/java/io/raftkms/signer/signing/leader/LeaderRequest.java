@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
@@ -37,7 +38,7 @@ public sealed interface LeaderRequest {
         if (request instanceof PrivvalRequest.SignRawBytes raw) {
             return new RawBytesRequest(new KeyId(raw.chainId(), key), validator, raw);
         }
-        throw new IllegalArgumentException("only votes, proposals and Celestia's raw bytes are signed");
+        throw new IllegalArgumentException("only votes, proposals and raw bytes are signed");
     }
 
     /**
@@ -89,6 +90,16 @@ public sealed interface LeaderRequest {
                             : Optional.empty());
         }
 
+        /** The network that the request and its key show. */
+        Network network() {
+            return Network.of(request, key.publicKey());
+        }
+
+        /** The bytes that are signed as they are along with a precommit, on a network that has them. */
+        Optional<ByteString> secondExtension() {
+            return request instanceof PrivvalRequest.SignVote vote ? vote.vote().secondExtension() : Optional.empty();
+        }
+
         /**
          * Whether there is an extension to sign, but nothing in it. Nodes ask for its signature also on chains without
          * extensions, where they do not need it.
@@ -100,17 +111,19 @@ public sealed interface LeaderRequest {
         }
     }
 
-    /** Celestia's raw bytes. They have no height, so nothing about them is replicated. */
+    /** Raw bytes of any network. They can never count as a vote, so nothing about them is replicated. */
     record RawBytesRequest(KeyId key, String validator, PrivvalRequest.SignRawBytes request) implements LeaderRequest {
         /** The time in answers to such requests, which mean nothing by it. */
         static final Instant NO_TIME = Instant.EPOCH;
 
-        /**
-         * What the key signs: built here from the fields, with the chain of the key, so that a request cannot bring
-         * bytes of its own.
-         */
+        /** The network that has raw bytes of this kind. */
+        Network network() {
+            return Network.of(request);
+        }
+
+        /** What the key signs: built here from the fields, as their network does it. */
         ByteString signBytes() {
-            return SignBytes.celestiaRawBytes(key.chainId(), request.rawBytes(), request.uniqueId());
+            return network().signBytes(request);
         }
     }
 }

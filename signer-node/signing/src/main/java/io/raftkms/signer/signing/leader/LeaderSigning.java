@@ -13,8 +13,10 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.PhaseTimes;
@@ -59,12 +61,14 @@ import org.slf4j.LoggerFactory;
  * <tr><td>every signature<td>this member has a usable key, and its record of signed heights is not ahead of the
  *     ledger<td>{@link Release#hasKey}, and again when the key signs
  * <tr><td>every signature<td>the key's device can sign all that the request needs<td>{@link Release#whyUnsignable}
+ * <tr><td>a vote or proposal<td>it has the form of the chain's network, and a second extension is on its
+ *     allow-list<td>{@link #whyNotOfNetwork}
  * <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power<td>{@link
  *     SigningConditions#mayGuess}
  * <tr><td>confirming a mark<td>the request counts as evidence of where its chain is<td>{@link
  *     SigningConditions#countsAsEvidence}
- * <tr><td>raw bytes<td>the configuration allows them, the ledger is current, and the key is enrolled and neither sealed nor
- *     paused<td>{@link SigningConditions#allowsRawBytes}, {@link #signRawBytes}
+ * <tr><td>raw bytes<td>the chain's network allows them, the ledger is current, the key is enrolled and neither sealed nor
+ *     paused, and they do not belong to a height far ahead<td>{@link #signRawBytes}
  * </table>
  *
  * <p>{@link Guesses} is called only for a key that this run was allowed to guess for at some time. A guess of another run or
@@ -142,7 +146,9 @@ public final class LeaderSigning {
             return signRawBytes(raw, remaining);
         }
         SigningRequest signing = (SigningRequest) request;
-        CompletableFuture<SignatureResult> result = decideAndSign(signing, remaining);
+        CompletableFuture<SignatureResult> result = signing.secondExtension().isEmpty()
+                ? decideAndSign(signing, remaining)
+                : decideAndSign(signing, remaining).thenApply(answer -> recordSecondExtension(signing, answer));
         if (signing.reservation().at().step() == Step.PRECOMMIT) {
             // The answer does not depend on the listener, which may fail while the member closes.
             CompletableFuture<SignatureResult> unused =
@@ -157,7 +163,7 @@ public final class LeaderSigning {
         if (!release.hasKey(request.key())) {
             return noUsableKey(request);
         }
-        Optional<Reason> unsignable = release.whyUnsignable(request);
+        Optional<Reason> unsignable = whyNotOfNetwork(request).or(() -> release.whyUnsignable(request));
         if (unsignable.isPresent()) {
             return CompletableFuture.completedFuture(Refused.byMember(unsignable.get()));
         }
@@ -177,6 +183,40 @@ public final class LeaderSigning {
         return applied.isPresent()
                 ? signApplied(request, applied.get(), ledger, remaining)
                 : signLogged(request, ledger, remaining, startNanos, askedNanos);
+    }
+
+    /** The link has checked this too, but by the setting of its own member or relay, which may be an older release. */
+    private Optional<Reason> whyNotOfNetwork(SigningRequest asked) {
+        String chain = asked.key().chainId();
+        Network network = conditions.network(chain);
+        if (!network.fits(asked.request(), asked.key().publicKey())) {
+            Network shown = asked.network();
+            return Optional.of(Reason.wrongNetwork(
+                    chain, shown, shown.equals(network) ? "the member or relay that it asks" : asSubject()));
+        }
+        int needed = KnownVersions.firstWithSignBytesOfForks();
+        if (!asked.request().isStock()
+                && member.leadership().ready()
+                && member.ledger().version() < needed) {
+            return Optional.of(ReasonCode.UPGRADE_NOT_FINAL.because(network.title(), needed));
+        }
+        return network.violation(asked.request()).map(ReasonCode.INVALID_REQUEST::because);
+    }
+
+    private String asSubject() {
+        return "the leader, " + member.self().name() + ",";
+    }
+
+    /** Tells the listener before the signature leaves. */
+    private SignatureResult recordSecondExtension(SigningRequest asked, SignatureResult answer) {
+        if (answer instanceof SignatureResult.Signed && asked.request() instanceof PrivvalRequest.SignVote vote) {
+            Network network = asked.network();
+            network.secondExtension(vote)
+                    .filter(network::needsRecord)
+                    .ifPresent(raw ->
+                            report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), raw, Optional.empty())));
+        }
+        return answer;
     }
 
     /**
@@ -264,20 +304,20 @@ public final class LeaderSigning {
     }
 
     /**
-     * Signs Celestia's raw bytes (promise S8). Such a signature can never count as a vote, so there is nothing to
+     * Signs raw bytes (promise S8). Such a signature can never count as a vote, so there is nothing to
      * reserve. But the key must be allowed to sign: enrolled, neither sealed nor paused. A member that no longer leads
      * could miss a seal or a pause. So the leader first makes sure that its ledger has everything committed before.
      */
     private CompletableFuture<SignatureResult> signRawBytes(RawBytesRequest asked, Duration remaining) {
         long startNanos = nanoTime.getAsLong();
         String chain = asked.key().chainId();
-        Optional<Reason> refusal = conditions.allowsRawBytes(chain)
+        Network network = asked.network();
+        Optional<Reason> refusal = network.equals(conditions.network(chain))
                 ? RequestLimits.violation(asked.request())
-                        .or(() -> Network.ofRawBytes().violation(asked.request()))
+                        .or(() -> network.violation(asked.request()))
                         .map(ReasonCode.INVALID_REQUEST::because)
                         .or(() -> release.whyUnsignable(asked))
-                : Optional.of(ReasonCode.RAW_BYTES_OFF.because(
-                        chain, "the leader, " + member.self().name() + ","));
+                : Optional.of(ReasonCode.RAW_BYTES_OFF.because(chain, asSubject(), network.setting()));
         CompletableFuture<SignatureResult> result;
         if (refusal.isPresent()) {
             result = CompletableFuture.completedFuture(Refused.byMember(refusal.get()));
@@ -289,7 +329,7 @@ public final class LeaderSigning {
                     return notCommitted(doubt.get());
                 }
                 Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
-                return barred(asked.key()).map(Release::refused).orElseGet(() -> release.resultOf(asked, left));
+                return barred(asked).map(Release::refused).orElseGet(() -> release.resultOf(asked, left));
             });
         }
         return result.thenApply(answer -> {
@@ -303,10 +343,11 @@ public final class LeaderSigning {
     }
 
     /**
-     * Why the key may not sign raw bytes now, if it may not. A pause from some height on counts at once, because raw
+     * Why the key may not sign raw bytes now, if it may not. A pause from some height on counts at once, because most raw
      * bytes have no height to compare.
      */
-    private Optional<Reason> barred(KeyId key) {
+    private Optional<Reason> barred(RawBytesRequest asked) {
+        KeyId key = asked.key();
         Optional<KeyState> state = member.ledger().key(key);
         if (state.isEmpty()) {
             return Optional.of(ReasonCode.NOT_ENROLLED.because(key.chainId()));
@@ -314,9 +355,13 @@ public final class LeaderSigning {
         if (state.get().sealed()) {
             return Optional.of(ReasonCode.SEALED.because(key.chainId()));
         }
-        return state.get()
-                .pause()
-                .map(pause -> ReasonCode.PAUSED.because(key.chainId()).adding(", which stops raw bytes at once"));
+        if (state.get().pause().isPresent()) {
+            return Optional.of(ReasonCode.PAUSED.because(key.chainId()).adding(", which stops raw bytes at once"));
+        }
+        long height = state.get().mark().height();
+        return asked.network().isPremature(asked.request(), height)
+                ? Optional.of(ReasonCode.RAW_BYTES_TOO_EARLY.because(asked.request().uniqueId(), height))
+                : Optional.empty();
     }
 
     private static void report(Runnable decision) {

@@ -54,14 +54,15 @@ final class ReceivedSignatures {
         CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
         // A vote may return with the time that was reserved earlier; a proposal only with its own time.
         if (message instanceof CanonicalVote vote) {
-            if (!GoTime.isEncodable(signed.timestamp())) {
+            if (!GoTime.isEncodable(signed.timestamp())
+                    || (!vote.dated() && !signed.timestamp().equals(vote.timestamp()))) {
                 return false;
             }
             bytes = vote.withTimestamp(signed.timestamp()).signBytes();
         } else if (!((CanonicalProposal) message).timestamp().equals(signed.timestamp())) {
             return false;
         }
-        if (!verifier.verifies(bytes, signed.signature())) {
+        if (!verifier.verifies(bytes, signed.signature()) || !fitsSecondExtension(verifier, asked, signed)) {
             return false;
         }
         // Some keys cannot sign extensions. They sign votes for chains that have none.
@@ -71,5 +72,13 @@ final class ReceivedSignatures {
                         .map(extension -> verifier.verifies(
                                 extension, signed.extensionSignature().get()))
                         .orElse(false);
+    }
+
+    private static boolean fitsSecondExtension(SignatureVerifier verifier, SigningRequest asked, Signed signed) {
+        return signed.secondExtensionSignature()
+                .map(signature -> asked.secondExtension()
+                        .filter(bytes -> verifier.verifies(bytes, signature))
+                        .isPresent())
+                .orElse(asked.secondExtension().isEmpty());
     }
 }

@@ -28,7 +28,7 @@ import java.util.function.Function;
 
 /**
  * Turns a committed decision into a signature or a refusal. It signs the bytes of the decision, never those of the
- * request. Only the vote extension comes from the request, and it is signed separately: a repeated precommit may
+ * request. Only vote extensions come from the request, and they are signed separately: a repeated precommit may
  * bring another one, which is no double signature. Every signature comes from a key that verifies its signatures.
  *
  * <p>A decision alone is not enough. Nothing is signed unless all of these conditions hold:
@@ -38,7 +38,7 @@ import java.util.function.Function;
  *   <li>The caller still waits for at least {@link #SHORTEST}.
  *   <li>The reserved bytes are a vote or proposal at the requested position.
  *   <li>An extension belongs to a precommit for a block.
- *   <li>Raw bytes cannot be read as a vote, a proposal or an extension.
+ *   <li>Raw bytes and a second extension cannot be read as a vote, a proposal or an extension.
  * </ul>
  */
 public final class Release {
@@ -130,14 +130,14 @@ public final class Release {
     }
 
     /**
-     * Signs Celestia's raw bytes, for a key that may sign. Checks once more that nobody can read the signed bytes
+     * Signs raw bytes, for a key that may sign. Checks once more that nobody can read the signed bytes
      * as a vote, a proposal or an extension.
      *
      * @param remaining time until the caller stops waiting for the answer
      */
     CompletableFuture<SignatureResult> resultOf(RawBytesRequest request, Duration remaining) {
         ByteString bytes = request.signBytes();
-        if (RawBytesGuard.looksCanonical(bytes)) {
+        if (RawBytesGuard.mayBeSignBytes(bytes)) {
             return refused(ReasonCode.INVALID_REQUEST.because(
                     "the raw bytes could be read as a vote, a proposal or an extension"));
         }
@@ -163,6 +163,22 @@ public final class Release {
     }
 
     private static CompletableFuture<SignatureResult> sign(
+            VerifiedKey key, ByteString reserved, SigningRequest request, Duration remaining) {
+        Optional<ByteString> second = request.secondExtension();
+        if (second.isEmpty()) {
+            return signWithExtension(key, reserved, request, remaining);
+        }
+        if (CanonicalMessage.parse(reserved).filter(Release::isPrecommitForBlock).isEmpty()
+                || RawBytesGuard.mayBeSignBytes(second.get())) {
+            return defect("a second extension belongs to a precommit for a block, and must not look like sign bytes");
+        }
+        return signWithExtension(key, reserved, request, remaining)
+                .thenCompose(result -> result instanceof Signed signed
+                        ? key.sign(second.get(), remaining).<SignatureResult>thenApply(signed::withSecondExtension)
+                        : CompletableFuture.completedFuture(result));
+    }
+
+    private static CompletableFuture<SignatureResult> signWithExtension(
             VerifiedKey key, ByteString reserved, SigningRequest request, Duration remaining) {
         Optional<CanonicalMessage> message = CanonicalMessage.parse(reserved);
         if (message.isEmpty()

@@ -13,9 +13,22 @@ public sealed interface SignatureResult {
      * @param timestamp the signed timestamp; for a reused vote, the stored one; without meaning for raw bytes
      * @param extensionSignature present exactly for a precommit for a block, unless the node skips extensions, or
      *     the extension is empty and the key signs none
+     * @param secondExtensionSignature present exactly if the vote has a second extension
      */
-    record Signed(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature)
-            implements SignatureResult {}
+    record Signed(
+            ByteString signature,
+            Instant timestamp,
+            Optional<ByteString> extensionSignature,
+            Optional<ByteString> secondExtensionSignature)
+            implements SignatureResult {
+        public Signed(ByteString signature, Instant timestamp, Optional<ByteString> extensionSignature) {
+            this(signature, timestamp, extensionSignature, Optional.empty());
+        }
+
+        Signed withSecondExtension(ByteString second) {
+            return new Signed(signature, timestamp, extensionSignature, Optional.of(second));
+        }
+    }
 
     /**
      * A definite refusal. The node gets the reason as a RemoteSignerError, and the link stays.

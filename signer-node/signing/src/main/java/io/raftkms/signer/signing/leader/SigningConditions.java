@@ -51,8 +51,8 @@ public final class SigningConditions {
         return signedHeights.isAheadOfLedger(key);
     }
 
-    boolean allowsRawBytes(String chainId) {
-        return options.network(chainId).equals(Network.ofRawBytes());
+    Network network(String chainId) {
+        return options.network(chainId);
     }
 
     boolean countsAsEvidence(KeyState state, Reservation request) {

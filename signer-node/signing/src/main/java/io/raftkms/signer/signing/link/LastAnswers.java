@@ -1,5 +1,6 @@
 package io.raftkms.signer.signing.link;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.link.LinkReasons.RequestKind;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param last the latest request that has got no signature since then
  * @param proposal the latest proposal, if it got no signature
  * @param rawBytes the latest request for raw bytes, if it got no signature
+ * @param network the network that the node has shown, if the link is configured for another one
  */
 public record LastAnswers(
         Optional<Instant> signed,
@@ -25,12 +27,13 @@ public record LastAnswers(
         Optional<Failure> last,
         Optional<Failure> proposal,
         Optional<Failure> rawBytes,
-        Precommits precommits) {
+        Precommits precommits,
+        Optional<Network> network) {
     /** A vote that is signed later may miss its block. */
     static final Duration LATE = Duration.ofSeconds(1);
 
     public static final LastAnswers NONE =
-            new LastAnswers(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Precommits.NONE);
+            new LastAnswers(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Precommits.NONE, Optional.empty());
 
     /**
      * A request without a signature.
@@ -88,6 +91,10 @@ public record LastAnswers(
         return last.map(Failure::inRow).orElse(0L);
     }
 
+    LastAnswers showing(Optional<Network> shown) {
+        return shown.equals(network) ? this : new LastAnswers(signed, late, last, proposal, rawBytes, precommits, shown);
+    }
+
     LastAnswers withAnswer(
             LinkId link,
             PrivvalRequest request,
@@ -106,7 +113,7 @@ public record LastAnswers(
             // The node is on the link's chain now.
             case PUBLIC_KEY ->
                 last.flatMap(Failure::otherChain).isPresent()
-                        ? new LastAnswers(signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE)
+                        ? new LastAnswers(signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE, network)
                         : this;
             case DROPPED, PONG -> this;
         };
@@ -114,7 +121,7 @@ public record LastAnswers(
 
     private LastAnswers signed(RequestKind kind, Duration took, Instant now) {
         if (kind == RequestKind.RAW_BYTES) {
-            return new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits);
+            return new LastAnswers(signed, late, last, proposal, Optional.empty(), precommits, network);
         }
         return new LastAnswers(
                 Optional.of(now),
@@ -122,7 +129,8 @@ public record LastAnswers(
                 Optional.empty(),
                 kind == RequestKind.PROPOSAL ? Optional.empty() : proposal,
                 rawBytes,
-                Precommits.NONE);
+                Precommits.NONE,
+                network);
     }
 
     private LastAnswers failed(LinkId link, PrivvalRequest request, boolean refused, Reason why, Instant now) {
@@ -132,7 +140,7 @@ public record LastAnswers(
                 : Optional.empty();
         Failure failure = new Failure(now, refused, why, kind, 1, DecisionLog.position(request), otherChain);
         if (kind == RequestKind.RAW_BYTES) {
-            return new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits);
+            return new LastAnswers(signed, late, last, proposal, failure.after(rawBytes), precommits, network);
         }
         return new LastAnswers(
                 signed,
@@ -140,6 +148,7 @@ public record LastAnswers(
                 failure.after(last),
                 kind == RequestKind.PROPOSAL ? failure.after(proposal) : proposal,
                 rawBytes,
-                refused ? precommits.after(request) : precommits);
+                refused ? precommits.after(request) : precommits,
+                network);
     }
 }

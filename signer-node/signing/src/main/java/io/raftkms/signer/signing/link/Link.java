@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.Future;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
@@ -209,6 +210,11 @@ final class Link implements ConnectionOwner {
         if (watch.takesOver()) {
             report.received(request, clock.instant());
         }
+    }
+
+    @Override
+    public void showed(PrivvalRequest message, Optional<ConsensusPublicKey> key) {
+        answers = answers.showing(ShownNetwork.after(answers.network(), settings, message, key));
     }
 
     @Override

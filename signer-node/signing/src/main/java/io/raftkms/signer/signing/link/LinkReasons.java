@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.link;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -27,13 +28,20 @@ import java.util.regex.Pattern;
  *     was signed since
  * @param proposal the latest proposal, if it got no signature, even if votes were signed since; otherwise null
  * @param rawBytes the latest request for raw bytes, if it got no signature; otherwise null
+ * @param network the name of the network that the node has shown, if the link is configured for another one; otherwise null.
+ *     It lasts while votes are signed, and across connections
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record LinkReasons(
-        String errorCode, UnsignedRequests last, UnsignedRequests proposal, UnsignedRequests rawBytes) {
+        String errorCode, UnsignedRequests last, UnsignedRequests proposal, UnsignedRequests rawBytes, String network) {
     public static final LinkReasons NONE = new LinkReasons(null, null, null, null);
 
     static final Pattern PLAIN_CHAIN_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,49}");
+
+    /** For a node that has shown no other network. */
+    public LinkReasons(String errorCode, UnsignedRequests last, UnsignedRequests proposal, UnsignedRequests rawBytes) {
+        this(errorCode, last, proposal, rawBytes, null);
+    }
 
     /** What a node asks for. */
     public enum RequestKind {
@@ -72,7 +80,8 @@ public record LinkReasons(
                 link.error().map(error -> error.code().word()).orElse(null),
                 answers.last().map(reported).orElse(null),
                 answers.proposal().map(reported).orElse(null),
-                answers.rawBytes().map(reported).orElse(null));
+                answers.rawBytes().map(reported).orElse(null),
+                answers.network().map(Network::name).orElse(null));
     }
 
     /** From the fields of a link's report that has no reasons, because an older release made it or passed it on. */
@@ -126,11 +135,12 @@ public record LinkReasons(
                 error().map(ReasonCode::word).orElse(null),
                 request.apply(last),
                 request.apply(proposal),
-                request.apply(rawBytes));
+                request.apply(rawBytes),
+                Optional.ofNullable(network).flatMap(Network::named).map(Network::name).orElse(null));
     }
 
     /** The same, without the requests, once the cause of their failure has ended. */
     public LinkReasons withoutFailures() {
-        return new LinkReasons(errorCode, null, null, null);
+        return new LinkReasons(errorCode, null, null, null, network);
     }
 }

@@ -17,11 +17,12 @@ import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.DelimitedReader;
 import io.raftkms.protocol.privval.MessageLengthException;
 import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
-import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.privval.Voter;
 import io.raftkms.protocol.secretconnection.NodeId;
 import io.raftkms.signer.signing.SigningPhase;
 import io.raftkms.signer.signing.leader.RotationState;
@@ -54,15 +55,15 @@ import org.slf4j.LoggerFactory;
  * ping, no leader                               RST at once
  * of a chain that other members sign on         RST: the node should ask them
  * public key, another chain                     RemoteSignerError
- * raw bytes (tag 9): not allowed on the chain,
- *   or not in Celestia's layout                 RemoteSignerError in tag 10
+ * raw bytes: not those of the chain's network   RemoteSignerError, as the node's network sends it
  * vote, proposal or raw bytes: another chain,
  *   malformed, above max_height                 RemoteSignerError in the matching response
  * any of these, no key to show                  RST
  * public key, a rotation is pending             after a look at the chain; RST if it is due, but not committed
  * public key                                    from memory, with or without a leader
+ * vote or proposal of another network           RemoteSignerError in the matching response
  * vote, proposal or raw bytes                   asked of the signature service:
- *   signed                                      signature and its timestamp
+ *   signed                                      signature and its timestamp, and the request without extensions
  *   refused                                     RemoteSignerError in the matching response
  *   unanswered                                  RST
  * </pre>
@@ -96,6 +97,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private long openedNanos;
     private boolean everAsked;
     private Outstanding outstanding;
+    /** The validator that the latest vote names. */
+    private Voter voter = Voter.NONE;
+
     private Optional<NodeId> peer = Optional.empty();
     private boolean admitted;
     private PendingClose departure;
@@ -116,6 +120,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
         void received(PrivvalRequest request);
 
+        /**
+         * Called just before {@link #answered}, with what could show the node's network.
+         *
+         * @param message the request before any network has {@link Network#read read} it
+         * @param key the key that the node has or gets, if the request needed it
+         */
+        void showed(PrivvalRequest message, Optional<ConsensusPublicKey> key);
+
         void answered(
                 RequestHandler connection,
                 PrivvalRequest request,
@@ -129,11 +141,20 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     /** A request that has no answer yet. Two of them are the same only if they are the same object. */
     private static final class Outstanding {
+        private final PrivvalRequest message;
+        private final Network reader;
         private final PrivvalRequest request;
+        private final Voter voter;
         private final long receivedNanos;
+        private Optional<ConsensusPublicKey> key = Optional.empty();
 
-        private Outstanding(PrivvalRequest request, long receivedNanos) {
+        /** @param request the message, as {@code reader} has read it */
+        private Outstanding(
+                PrivvalRequest message, Network reader, PrivvalRequest request, Voter voter, long receivedNanos) {
+            this.message = message;
+            this.reader = reader;
             this.request = request;
+            this.voter = voter;
             this.receivedNanos = receivedNanos;
         }
 
@@ -194,7 +215,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                         // The node cannot have seen the answer to the first request.
                         throw new ViolationException(SECOND_REQUEST, null);
                     }
-                    request = RequestCodec.decode(body.get());
+                    request = settings.network().decode(body.get());
+                    voter = request instanceof PrivvalRequest.SignVote ? Voter.of(body.get()) : Voter.NONE;
                 } catch (MessageLengthException bad) {
                     throw new ViolationException("bad frame: " + bad.getMessage(), bad);
                 } catch (UndecodableMessageException bad) {
@@ -259,12 +281,11 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 return; // the link has left the node to another member
             }
         }
-        // The configuration allows raw bytes, and thereby says which layout they have.
-        PrivvalRequest request = settings.network().equals(Network.ofRawBytes()) && message instanceof PrivvalRequest.RawBytes raw
-                ? RequestCodec.celestia(raw).<PrivvalRequest>map(known -> known).orElse(raw)
-                : message;
+        // Tags 7 and 9 are read as the network that they show, so that even a refusal has a form that the node reads.
+        Network reader = Network.ofMessage(message).orElse(settings.network());
+        PrivvalRequest request = reader.read(message, settings.chainId());
         owner.received(request);
-        outstanding = new Outstanding(request, receivedNanos);
+        outstanding = new Outstanding(message, reader, request, voter, receivedNanos);
         answer(outstanding);
     }
 
@@ -272,13 +293,14 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         PrivvalRequest request = asked.request;
         if (request instanceof PrivvalRequest.Ping) {
             if (member.watch().leaderHeard()) {
-                reply(asked, ReplyCodec.pong(), RequestOutcome.PONG, Optional.empty());
+                byte[] pong = asked.message instanceof PrivvalRequest.Ping ? ReplyCodec.pong() : asked.reader.pong();
+                reply(asked, pong, RequestOutcome.PONG, Optional.empty());
             } else {
                 reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard, and the node sent a ping"));
             }
             return;
         }
-        Optional<Reason> refusal = refusal(request);
+        Optional<Reason> refusal = refusal(asked);
         if (refusal.isPresent()) {
             // A mistyped chain id on one member must not cost votes that the others can sign.
             if (settings.id().isForAnotherChain(request)
@@ -319,36 +341,54 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     private void answerWithKey(Outstanding asked) {
         Optional<ConsensusPublicKey> key = member.signatures().publicKey(settings.chainId(), settings.name());
+        asked.key = key;
         if (key.isEmpty()) {
             reset(CloseReason.KEY_WITHHELD, ReasonCode.KEY_WITHHELD.because(settings.chainId()));
         } else if (asked.request instanceof PrivvalRequest.PubKey) {
             reply(asked, ReplyCodec.pubKey(key.get()), RequestOutcome.PUBLIC_KEY, Optional.empty());
+        } else if (asked.request instanceof PrivvalRequest.Sign sign
+                && !settings.network().fits(sign, key.get())) {
+            Reason why = Reason.wrongNetwork(settings.chainId(), Network.of(sign, key.get()), "this member");
+            refuse(asked, withRequest(why, sign));
         } else {
             sign(asked, key.get());
         }
     }
 
     /** Why this link answers a request with an error, whatever the cluster would say. */
-    private Optional<Reason> refusal(PrivvalRequest request) {
-        if (!(request instanceof PrivvalRequest.OfChain named)) {
+    private Optional<Reason> refusal(Outstanding asked) {
+        Network network = settings.network();
+        if (!(asked.request instanceof PrivvalRequest.OfChain named)) {
             return Optional.of(
-                    settings.network().equals(Network.ofRawBytes())
-                            ? ReasonCode.INVALID_REQUEST.because(
-                                    "these raw bytes are not in the layout of Celestia's nodes")
-                            : ReasonCode.RAW_BYTES_OFF.because(settings.chainId(), "this member"));
+                    network.kinds().isEmpty()
+                            ? rawBytesOff(Network.ofChainId(settings.chainId())
+                                    .filter(known -> !known.kinds().isEmpty())
+                                    .orElseGet(Network::ofRawBytes))
+                            : ReasonCode.INVALID_REQUEST.because(
+                                    "these raw bytes are not in the layout of " + network.title() + "'s nodes"));
         }
-        return fault(named)
-                .map(why -> request instanceof PrivvalRequest.PubKey
-                        ? why
-                        : why.adding("; asked for " + DecisionLog.describe(request)));
+        return fault(named, asked.reader)
+                .map(why -> named instanceof PrivvalRequest.PubKey ? why : withRequest(why, named));
     }
 
-    private Optional<Reason> fault(PrivvalRequest.OfChain request) {
+    private Reason rawBytesOff(Network shown) {
+        return ReasonCode.RAW_BYTES_OFF.because(settings.chainId(), "this member", shown.setting());
+    }
+
+    private static Reason withRequest(Reason why, PrivvalRequest request) {
+        return why.adding("; asked for " + DecisionLog.describe(request));
+    }
+
+    private Optional<Reason> fault(PrivvalRequest.OfChain request, Network reader) {
         if (!request.chainId().equals(settings.chainId())) {
             return Optional.of(
                     ReasonCode.WRONG_CHAIN.because(settings.chainId(), PrintableText.quote(request.chainId())));
         }
-        Optional<String> violation = RequestLimits.violation(request).or(() -> Network.ofRawBytes().violation(request));
+        if (request instanceof PrivvalRequest.SignRawBytes && !reader.equals(settings.network())) {
+            return Optional.of(rawBytesOff(reader));
+        }
+        Optional<String> violation =
+                RequestLimits.violation(request).or(() -> settings.network().violation(request));
         if (violation.isPresent()) {
             return violation.map(ReasonCode.INVALID_REQUEST::because);
         }
@@ -399,7 +439,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                         asked.age());
             }
         } else if (result instanceof Signed signed) {
-            reply(asked, encode(asked.request, signed), RequestOutcome.SIGNED, Optional.empty());
+            reply(asked, encode(asked, signed), RequestOutcome.SIGNED, Optional.empty());
         } else if (result instanceof Refused refused) {
             refuse(asked, refused.reason());
         } else {
@@ -413,13 +453,21 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
         member.events().forEach(events -> events.took(phase, nanos));
     }
 
-    private static byte[] encode(PrivvalRequest request, Signed signed) {
-        if (request instanceof PrivvalRequest.SignRawBytes) {
-            return ReplyCodec.rawBytes(signed.signature());
+    private static byte[] encode(Outstanding asked, Signed signed) {
+        if (asked.request instanceof PrivvalRequest.SignRawBytes raw) {
+            return asked.reader.reply(raw, signed.signature());
         }
-        return request instanceof PrivvalRequest.SignProposal
-                ? ReplyCodec.proposal(signed.signature(), signed.timestamp())
-                : ReplyCodec.vote(signed.signature(), signed.timestamp(), signed.extensionSignature());
+        if (asked.request instanceof PrivvalRequest.SignProposal sign) {
+            return ReplyCodec.proposal(sign.proposal(), signed.signature(), signed.timestamp());
+        }
+        return ReplyCodec.vote(
+                ((PrivvalRequest.SignVote) asked.request).vote(),
+                asked.voter,
+                new PrivvalReply.SignedVote(
+                        signed.signature(),
+                        signed.timestamp(),
+                        signed.extensionSignature(),
+                        signed.secondExtensionSignature()));
     }
 
     private void refuse(Outstanding asked, Reason why) {
@@ -431,6 +479,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
             body = ReplyCodec.proposalError(ERROR_CODE, description);
         } else if (asked.request instanceof PrivvalRequest.PubKey) {
             body = ReplyCodec.pubKeyError(description);
+        } else if (asked.request instanceof PrivvalRequest.SignRawBytes) {
+            body = asked.reader.refusal(ERROR_CODE, description);
         } else {
             body = ReplyCodec.rawBytesError(ERROR_CODE, description);
         }
@@ -450,6 +500,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
 
     private void finish(Outstanding asked, RequestOutcome outcome, Optional<Reason> why) {
         outstanding = null;
+        owner.showed(asked.message, asked.key);
         owner.answered(this, asked.request, outcome, why, asked.age());
     }
 

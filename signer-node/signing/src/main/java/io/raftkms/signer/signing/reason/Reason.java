@@ -2,6 +2,7 @@ package io.raftkms.signer.signing.reason;
 
 import io.raftkms.consensus.rule.Decision;
 import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.time.Duration;
 import java.util.Objects;
@@ -32,6 +33,15 @@ public record Reason(ReasonCode code, String sentence, Optional<HeightRoundStep>
                         plain.sentence + ": asked " + asked + ", last "
                                 + refusal.last().asMark(),
                         Optional.of(refusal.last()));
+    }
+
+    /**
+     * A vote or proposal would be signed in a form that its node does not accept.
+     *
+     * @param who the process whose setting differs, as the subject of a sentence
+     */
+    public static Reason wrongNetwork(String chainId, Network shown, String who) {
+        return ReasonCode.WRONG_NETWORK.because(chainId, shown.title(), who, shown.name());
     }
 
     /** The same reason, with more words at the end of its sentence. */

@@ -1,6 +1,7 @@
 package io.raftkms.signer.signing.reason;
 
 import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.signing.reason.Situation.Holder;
 import java.util.Arrays;
@@ -69,14 +70,23 @@ public enum ReasonCode {
             "the node asks for a height above max_height",
             "height %s is above max_height %s",
             s -> s.inLinkTable("if the chain continues, raise or remove max_height", "--max-height HEIGHT")),
+    WRONG_NETWORK(
+            "the node belongs to another network than the chain's setting names",
+            "chain %s has a node of %s, and %s lacks network = \"%s\"",
+            ReasonCode::setNetwork),
     RAW_BYTES_OFF(
             "raw bytes are not allowed on the chain",
-            "raw bytes are not signed on chain %s: %s lacks raw_bytes = true in its [[chain]] table",
-            s -> "if " + s.chainId() + " is a Celestia chain"
-                    + (s.defined()
-                            ? ": " + s.chainSet("--raw-bytes")
-                            : ", set raw_bytes = true in its [[chain]] table on every member, then run on each: "
-                                    + s.command("reload"))),
+            "raw bytes are not signed on chain %s: %s lacks %s in its [[chain]] table",
+            ReasonCode::allowRawBytes),
+    RAW_BYTES_TOO_EARLY(
+            "the node asks for raw bytes of a height far above the mark",
+            "the raw bytes of %s belong to a height far above the last signed height, %s",
+            s -> "nothing to do if the node has missed blocks: they are signed again after its next vote; otherwise"
+                    + " check who controls the node"),
+    UPGRADE_NOT_FINAL(
+            "the log version is too old for the chain's network",
+            "the votes of %s need log entries of version %s, and this cluster still writes an older version",
+            s -> "once all members are upgraded: " + s.command("cluster finalize-upgrade")),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",
@@ -285,6 +295,20 @@ public enum ReasonCode {
                         : "the chain can confirm " + what + " only after the upgrade; once all members are upgraded: "
                                 + s.command("cluster finalize-upgrade");
         };
+    }
+
+    private static String setNetwork(Situation s) {
+        return s.network().isPresent()
+                ? s.inChainTable("network = \"" + s.network().get() + "\"", "--network " + s.network().get())
+                : "choose the node's network (docs/networks.md), and " + s.inChainTable("network", "--network NAME");
+    }
+
+    private static String allowRawBytes(Situation s) {
+        if (s.network().isPresent()) {
+            return setNetwork(s);
+        }
+        return "if " + s.chainId() + " is a " + Network.ofRawBytes().title() + " chain, "
+                + s.inChainTable("raw_bytes = true", "--raw-bytes");
     }
 
     private static String belowMark(Situation s) {

@@ -13,6 +13,7 @@ import java.util.OptionalLong;
  * @param haltedAt the height that the chain is trying to decide, if the chain is halted: RPC shows it, or the node was
  *     refused and has not asked since
  * @param defined whether the cluster defines the chain, so that commands change it and not edits of files
+ * @param network the name of the network that the node has shown, if the chain is not configured for it
  */
 public record Situation(
         String chainId,
@@ -21,7 +22,8 @@ public record Situation(
         RpcSituation rpc,
         OptionalLong haltedAt,
         Request request,
-        boolean defined) {
+        boolean defined,
+        Optional<String> network) {
     /**
      * The process that has a link, seen from the member that gives the advice.
      *
@@ -56,16 +58,21 @@ public record Situation(
 
     /** Without a request, as for the error of a link. */
     public Situation(String chainId, String configuration, Holder holder, RpcSituation rpc, OptionalLong haltedAt) {
-        this(chainId, configuration, holder, rpc, haltedAt, Request.NONE, false);
+        this(chainId, configuration, holder, rpc, haltedAt, Request.NONE, false, Optional.empty());
     }
 
     public Situation about(Request refused) {
-        return new Situation(chainId, configuration, holder, rpc, haltedAt, refused, defined);
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, refused, defined, network);
     }
 
     /** The same for a chain that the cluster defines. */
     public Situation ofDefinedChain() {
-        return new Situation(chainId, configuration, holder, rpc, haltedAt, request, true);
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, request, true, network);
+    }
+
+    /** The same for a node that has shown the network with this name. */
+    public Situation ofNetwork(String name) {
+        return new Situation(chainId, configuration, holder, rpc, haltedAt, request, defined, Optional.of(name));
     }
 
     /** A command for the member that gives the advice. */
@@ -81,6 +88,17 @@ public record Situation(
     /** The command that changes the definition of the chain. */
     String chainSet(String options) {
         return command("chain set " + chainId) + " " + options;
+    }
+
+    /**
+     * Says how to give the chain a setting.
+     *
+     * @param options of {@code chain set}, if the cluster defines the chain
+     */
+    String inChainTable(String setting, String options) {
+        return defined
+                ? "run: " + chainSet(options)
+                : "set " + setting + " in its [[chain]] table on every member, then run on each: " + command("reload");
     }
 
     /** Says where to change the address of the node, and how to apply it. */

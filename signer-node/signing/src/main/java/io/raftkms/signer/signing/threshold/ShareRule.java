@@ -8,12 +8,11 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.RawBytesGuard;
-import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reserved;
@@ -33,7 +32,8 @@ import java.util.concurrent.CompletionException;
  * <tr><td>vote or proposal<td>the ledger has these bytes at this position, and not as a guess; and {@link GivenShares}
  *     has no others. The bytes come from the ledger, not from the caller
  * <tr><td>vote extension<td>the ledger has a precommit for a block at its height and round; the key is not sealed
- * <tr><td>raw bytes<td>the chain allows them here; they cannot be read as a vote; the key is neither sealed nor paused
+ * <tr><td>raw bytes<td>the chain's network here has them on its allow-list; the key is neither sealed nor paused; they
+ *     do not belong to a height far above the mark
  * <tr><td>the text of the self-test<td>always
  * <tr><td>anything else<td>never
  * </table>
@@ -90,14 +90,6 @@ final class ShareRule {
             return reserved(key, subject.getReserved());
         }
         ByteString text = subject.getText();
-        Optional<String> rawChain = SignBytes.chainOfCelestiaRawBytes(text);
-        if (rawChain.isPresent() && !RawBytesGuard.looksCanonical(text)) {
-            KeyState state = state(key, rawChain.get());
-            ShareRefusal.unless(
-                    keys.network(rawChain.get()).equals(Network.ofRawBytes()), "it lacks raw_bytes = true in its [[chain]] table");
-            ShareRefusal.unless(!state.sealed() && state.pause().isEmpty(), "the key is sealed or paused");
-            return text;
-        }
         if (CanonicalMessage.parse(text).orElse(null) instanceof CanonicalExtension extension) {
             KeyState state = state(key, extension.chainId());
             ShareRefusal.unless(!state.sealed(), "the key is sealed");
@@ -106,7 +98,29 @@ final class ShareRule {
                     "its ledger has no precommit for a block that belongs to this extension");
             return text;
         }
-        throw new ShareRefusal("the bytes are no vote extension and no raw bytes");
+        return rawBytes(key, text);
+    }
+
+    private ByteString rawBytes(ConsensusPublicKey key, ByteString text) {
+        String why = "the bytes are no vote extension and no raw bytes";
+        for (KeyId id : keys.byId().keySet()) {
+            for (Network network : id.publicKey().equals(key) ? Network.all() : List.<Network>of()) {
+                Optional<SignRawBytes> request = network.requestOf(id.chainId(), text)
+                        .filter(raw -> network.violation(raw).isEmpty());
+                if (request.isPresent() && network.equals(keys.network(id.chainId()))) {
+                    KeyState state = state(key, id.chainId());
+                    ShareRefusal.unless(!state.sealed() && state.pause().isEmpty(), "the key is sealed or paused");
+                    ShareRefusal.unless(
+                            !network.isPremature(request.get(), state.mark().height()),
+                            "the raw bytes belong to a height far above its mark");
+                    return text;
+                }
+                if (request.isPresent()) {
+                    why = "it lacks " + network.setting() + " in its [[chain]] table";
+                }
+            }
+        }
+        throw new ShareRefusal(why);
     }
 
     private ByteString reserved(ConsensusPublicKey key, Reserved named) {

@@ -155,11 +155,11 @@ class RelaySignatureServiceTest {
     void refusalByAllMembersThatAnswerReachesTheNode() {
         third.answers = false;
         CompletableFuture<SignatureResult> result = ask();
-        leader.answer(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));
+        leader.answer(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader", "it")));
         second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
 
         assertThat(result)
-                .isCompletedWithValue(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader")));
+                .isCompletedWithValue(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader", "it")));
     }
 
     @Test

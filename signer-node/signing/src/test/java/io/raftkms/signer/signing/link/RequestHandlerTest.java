@@ -379,7 +379,7 @@ class RequestHandlerTest {
     }
 
     @Test
-    void answersSignedVoteSlimAndWithTheStoredTime() throws Exception {
+    void answersSignedVoteWithoutItsExtensionAndWithTheStoredTime() throws Exception {
         decide(new SignatureResult.Signed(SIGNATURE, Requests.TIME.minusSeconds(3), Optional.of(SIGNATURE)));
         channel.writeInbound(Requests.request(Requests.precommit(7, ByteString.copyFrom(new byte[100_000]))));
         channel.runPendingTasks();
@@ -389,7 +389,7 @@ class RequestHandlerTest {
         assertThat(ReplyCodec.decode(body))
                 .isEqualTo(
                         new PrivvalReply.SignedVote(SIGNATURE, Requests.TIME.minusSeconds(3), Optional.of(SIGNATURE)));
-        assertThat(body).hasSizeLessThan(200);
+        assertThat(body).hasSizeLessThan(300);
     }
 
     @Test
@@ -461,6 +461,9 @@ class RequestHandlerTest {
 
         @Override
         public void received(PrivvalRequest request) {}
+
+        @Override
+        public void showed(PrivvalRequest message, Optional<ConsensusPublicKey> key) {}
 
         @Override
         public void answered(

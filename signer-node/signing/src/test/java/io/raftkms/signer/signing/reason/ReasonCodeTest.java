@@ -29,7 +29,7 @@ class ReasonCodeTest {
     void hasASentenceWithoutACommandAndAdviceThatNeverClosesTheAskedHeight(ReasonCode code) {
         assertThat(ReasonCode.ofWord(code.word())).isEqualTo(code);
         assertThat(code.summary()).isNotBlank().doesNotContain(",", ";", ":");
-        assertThat(code.because("one", "two").sentence()).isNotBlank().doesNotContain("raftkms", "%");
+        assertThat(code.because("one", "two", "three", "four").sentence()).isNotBlank().doesNotContain("raftkms", "%");
         for (Situation situation : allSituations()) {
             String advice = code.advice(situation);
             assertThat(advice).isNotBlank().doesNotContain("FILE", "null", "2147483647");
@@ -106,6 +106,16 @@ class ReasonCodeTest {
                         "cluster relay renew node --ca ca --out renewed --chain-id one --chain-id other --chain-id two");
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"WRONG_NETWORK", "RAW_BYTES_OFF"})
+    void adviceNamesTheNetworkThatTheNodeHasShown(ReasonCode code) {
+        Situation shown = new Situation("one", FILE, MEMBER, RpcSituation.NONE, RUNS).ofNetwork("greenfield");
+
+        assertThat(code.advice(shown)).contains("network = \"greenfield\"").endsWith("raftkms reload -c " + FILE);
+        assertThat(code.advice(shown.ofDefinedChain()))
+                .endsWith("raftkms chain set one -c " + FILE + " --network greenfield");
+    }
+
     @Test
     void codeOfANewerReleaseIsUnknown() {
         assertThat(ReasonCode.ofWord("not_invented_yet")).isEqualTo(ReasonCode.UNKNOWN);
@@ -135,6 +145,7 @@ class ReasonCodeTest {
                 rpc,
                 halt,
                 new Request(Optional.of(ASKED), Optional.of(mark), onlyNil, Optional.of("two")),
-                false);
+                false,
+                Optional.empty());
     }
 }

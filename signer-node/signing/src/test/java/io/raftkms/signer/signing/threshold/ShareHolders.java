@@ -213,7 +213,7 @@ final class ShareHolders implements AutoCloseable {
         final MemberId id;
         final Path home;
         final FakeMember member = new FakeMember();
-        volatile boolean rawBytes = true;
+        volatile io.raftkms.protocol.network.Network setting = io.raftkms.protocol.network.Network.ofRawBytes();
         volatile ThresholdKeys keys;
         volatile VerifiedKey own;
         /** Fails at the next restart, and with it the calls that have no reply yet. */
@@ -321,7 +321,7 @@ final class ShareHolders implements AutoCloseable {
 
         @Override
         public io.raftkms.protocol.network.Network network(String chainId) {
-            return rawBytes ? io.raftkms.protocol.network.Network.ofRawBytes() : io.raftkms.protocol.network.Network.stock();
+            return setting;
         }
     }
 }

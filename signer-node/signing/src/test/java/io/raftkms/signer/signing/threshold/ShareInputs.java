@@ -3,8 +3,8 @@ package io.raftkms.signer.signing.threshold;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
-import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
@@ -33,7 +33,7 @@ public final class ShareInputs {
 
     /** As a call of another member. The key is added behind it, so that the call is not refused for that alone. */
     public synchronized void call(byte[] bytes) throws Exception {
-        SignBytes.chainOfCelestiaRawBytes(ByteString.copyFrom(bytes));
+        Network.all().forEach(network -> network.requestOf("chain", ByteString.copyFrom(bytes)).ifPresent(network::violation));
         Call key = Call.newBuilder()
                 .setPublicKey(members().key.publicKey().bytes())
                 .build();

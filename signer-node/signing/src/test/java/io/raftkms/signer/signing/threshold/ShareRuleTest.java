@@ -8,6 +8,7 @@ import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KnownVersions;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
@@ -36,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ShareRuleTest {
     private static final ByteString EXTENSION = ByteString.copyFromUtf8("prices");
     private static final ByteString RAW =
-            SignBytes.celestiaRawBytes(Requests.CHAIN, ByteString.copyFromUtf8("block"), "compactBlock");
+            SignBytes.celestiaRawBytes(Requests.CHAIN, Requests.compactBlock().rawBytes(), "compactBlock");
 
     private ShareHolders members;
 
@@ -133,13 +134,31 @@ class ShareRuleTest {
         assertGiven(RAW);
         assertRefused(ask(RAW.concat(EXTENSION)), "no vote extension and no raw bytes");
         assertRefused(
-                ask(SignBytes.celestiaRawBytes("other", EXTENSION, "id")), "does not have the key on chain other");
+                ask(SignBytes.celestiaRawBytes("other", Requests.compactBlock().rawBytes(), "compactBlock")),
+                "no vote extension and no raw bytes");
+        assertRefused(
+                ask(SignBytes.celestiaRawBytes(Requests.CHAIN, EXTENSION, "id")), "no vote extension and no raw bytes");
 
-        members.get("b").rawBytes = false;
+        members.get("b").setting = Network.stock();
         assertRefused(ask(RAW), "raw_bytes");
-        members.get("b").rawBytes = true;
+        members.get("b").setting = Network.ofRawBytes();
         members.commit(new Command.Seal(members.key));
         assertRefused(ask(RAW), "sealed");
+    }
+
+    @Test
+    void givesAShareForARevealOnlyNearItsOwnMark() {
+        Network greenfield = Network.named("greenfield").orElseThrow();
+        ByteString reveal =
+                greenfield.signBytes(greenfield.node().extras(Requests.CHAIN, 20).get(0));
+        assertRefused(ask(reveal), "lacks network = \"greenfield\"");
+
+        members.get("b").setting = greenfield;
+        members.reserved(9);
+        assertRefused(ask(reveal), "far above its mark");
+        members.reserved(10);
+        assertGiven(reveal);
+        assertRefused(ask(RAW), "raw_bytes");
     }
 
     @Test

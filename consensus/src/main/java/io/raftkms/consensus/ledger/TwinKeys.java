@@ -1,0 +1,53 @@
+package io.raftkms.consensus.ledger;
+
+import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
+import java.util.Optional;
+import java.util.function.BiFunction;
+
+/**
+ * Keeps one validator from having two marks. The compressed and the uncompressed secp256k1eth key of one secret make the same
+ * signatures, but are two {@link KeyId}s. So one of them may sign on a chain only if the other is sealed there, at or below
+ * its mark. Both types begin with version 4, so no older entry is affected.
+ */
+final class TwinKeys {
+    private TwinKeys() {}
+
+    /**
+     * Returns the transition of a command that lets a key sign, or a refusal in its place.
+     *
+     * @param refusal makes the command's answer from a reason and the key's present mark
+     */
+    static Transition guard(
+            LedgerState before, KeyId key, Transition wanted, BiFunction<String, HeightRoundStep, Answer> refusal) {
+        Optional<KeyState> twin = twinOf(key).flatMap(wanted.next()::key);
+        Optional<KeyState> next = wanted.next().key(key);
+        if (twin.isEmpty() || next.equals(before.key(key))) {
+            return wanted;
+        }
+        HeightRoundStep twinMark = twin.get().mark();
+        if (twin.get().sealed() && next.orElseThrow().mark().compareTo(twinMark) >= 0) {
+            return wanted;
+        }
+        String reason = "the same secret is enrolled on chain " + key.chainId() + " as a key of type "
+                + twin.get().key().publicKey().type().wireName() + ", with the high-water mark " + twinMark.asMark()
+                + ". Both forms make the same signatures. To change the form, "
+                + (twin.get().sealed() ? "" : "seal that key with raftkms state export, then ")
+                + "import a state file that is not below that mark";
+        HeightRoundStep mark = before.key(key).map(KeyState::mark).orElse(HeightRoundStep.ZERO);
+        return new Transition(before, refusal.apply(reason, mark), Optional.empty());
+    }
+
+    private static Optional<KeyId> twinOf(KeyId key) {
+        KeyType type = key.publicKey().type();
+        if (type != KeyType.SECP256K1_ETH && type != KeyType.SECP256K1_ETH_UNCOMPRESSED) {
+            return Optional.empty();
+        }
+        KeyType other = type == KeyType.SECP256K1_ETH ? KeyType.SECP256K1_ETH_UNCOMPRESSED : KeyType.SECP256K1_ETH;
+        return Secp256k1.ofPoint(other, key.publicKey().bytes().toByteArray())
+                .map(twin -> new KeyId(key.chainId(), twin));
+    }
+}
