@@ -264,7 +264,11 @@ final class ChainCommits {
             // Another member may have signed it as a leader that this one does not know of yet.
             remember(ledger.complete());
             if (key.provesMarkTooLow(found.get())) {
-                raise(key, found.get().height());
+                if (search.onlyClaimed() && !key.believesClaims()) {
+                    key.noteClaim(found.get().height());
+                } else {
+                    raise(key, found.get().height());
+                }
             }
         }
         Optional<String> trouble = search.trouble()
@@ -306,10 +310,18 @@ final class ChainCommits {
             results.put(key, certain(key, height, commit));
         }
         for (Map.Entry<WatchedKey, CommitResult> one : results.entrySet()) {
-            if (one.getValue() == CommitResult.FOREIGN) {
-                alarm(one.getKey()).raise(height);
-            } else if (one.getKey().provesMarkTooLow(commit)) {
-                raise(one.getKey(), height);
+            WatchedKey key = one.getKey();
+            boolean foreign = one.getValue() == CommitResult.FOREIGN;
+            if (!foreign && !key.provesMarkTooLow(commit)) {
+                continue;
+            }
+            if (!key.believesClaims() && key.signatures().isOnlyClaimed(commit)) {
+                key.noteClaim(height);
+                one.setValue(CommitResult.UNKNOWN);
+            } else if (foreign) {
+                alarm(key).raise(height);
+            } else {
+                raise(key, height);
             }
         }
         validators.follow(commit, addresses());

@@ -42,7 +42,10 @@ import org.slf4j.LoggerFactory;
  * <tr><td>otherwise<td>wait
  * </table>
  *
- * One thread calls {@link #step}; any thread may call the other methods.
+ * <p>The RPC node is trusted here, so a precommit in an aggregate counts like a valid one. A precommit without a time was
+ * made between its block and the newest one: the alarm takes the earlier time, and the wait takes the later one.
+ *
+ * <p>One thread calls {@link #step}; any thread may call the other methods.
  */
 final class MarkConfirmation {
     /** After this time the node's requests count although the chain could not be read. */
@@ -226,14 +229,14 @@ final class MarkConfirmation {
         first = first.or(() -> Optional.of(evidence));
         List<Precommit> foreign = foreign(precommitsBelow(block));
         for (Precommit one : foreign) {
-            if (first.orElseThrow().provesAnotherSigner(one.height(), one.timestamp())) {
+            if (first.orElseThrow().provesAnotherSigner(one.height(), one.notBefore())) {
                 return alarm(one);
             }
             if (position(one).compareTo(state().reached()) > 0) {
                 return raise(one);
             }
         }
-        run.suspect = foreign.stream().anyMatch(one -> one.timestamp().isAfter(run.began));
+        run.suspect = foreign.stream().anyMatch(one -> one.timestamp().orElse(block.time()).isAfter(run.began));
         if (run.suspect) {
             return Progress.waiting("the old signer's vote is still in the commit of block "
                     + foreign.get(0).height());
@@ -307,7 +310,7 @@ final class MarkConfirmation {
 
     private Progress raise(Precommit foreign) throws IOException, InterruptedException {
         ledger.raise(key, foreign.height());
-        String sentence = "the commit of block " + foreign.height() + " has a signature of " + signatures.address()
+        String sentence = "the commit of block " + foreign.height() + " has a signature of " + signer(foreign)
                 + " above the high-water mark; raised the mark to the end of that height";
         LOG.warn("chain {}: {}", key.chainId(), sentence);
         return Progress.waiting(sentence);
@@ -315,11 +318,15 @@ final class MarkConfirmation {
 
     private Progress alarm(Precommit foreign) throws IOException, InterruptedException {
         String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": the commit of block "
-                + foreign.height() + " has a signature of " + signatures.address()
+                + foreign.height() + " has a signature of " + signer(foreign)
                 + " that another signer made after the key was given to this cluster; the key is paused";
         LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
         ledger.pause(key);
         return new Progress(Progress.Kind.ALARM, sentence);
+    }
+
+    private String signer(Precommit foreign) {
+        return signatures.address() + ChainSignatures.caveat(signatures.isOnlyClaimed(foreign));
     }
 
     private HeightRoundStep position(Precommit precommit) {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.chain;
 
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.DoubleSignRule;
@@ -48,6 +49,8 @@ public final class MarkConfirmations {
     private static final Duration CALL = Duration.ofSeconds(3);
     /** The longest time without a signature for which a key counts as in use. */
     private static final Duration MOST_IN_USE = Duration.ofMinutes(10);
+    /** The same if votes have no time: ten blocks of two seconds. */
+    static final Duration UNDATED_IN_USE = Duration.ofSeconds(20);
 
     private static final Logger LOG = LoggerFactory.getLogger(MarkConfirmations.class);
 
@@ -59,6 +62,10 @@ public final class MarkConfirmations {
     private final LedgerCalls ledger;
     private final Map<KeyId, Reading> readings = new ConcurrentSkipListMap<>();
     private final Map<KeyId, String> alarms = new ConcurrentSkipListMap<>();
+    private final Map<KeyId, SeenMark> marks = new ConcurrentSkipListMap<>();
+
+    /** A mark, and when a request for a jump first met it. */
+    private record SeenMark(HeightRoundStep mark, long sinceNanos) {}
 
     /**
      * @param given the addresses that an operator gave
@@ -156,17 +163,30 @@ public final class MarkConfirmations {
 
     /** The kept reservations cover some ten blocks, so their times show what a short while is on this chain. */
     private boolean isInUse(KeyState state) {
-        List<Instant> times = state.reservations().stream()
+        List<CanonicalVote> votes = state.reservations().stream()
                 .flatMap(reserved -> CanonicalMessage.parse(reserved.signBytes()).stream())
-                .flatMap(
-                        message -> message instanceof CanonicalVote vote ? Stream.of(vote.timestamp()) : Stream.empty())
+                .flatMap(message -> message instanceof CanonicalVote vote ? Stream.of(vote) : Stream.empty())
                 .toList();
-        if (times.isEmpty()) {
+        if (votes.isEmpty()) {
             return false;
         }
+        if (!votes.stream().allMatch(CanonicalVote::dated)) {
+            return markMayMove(state);
+        }
+        List<Instant> times = votes.stream().map(CanonicalVote::timestamp).toList();
         Instant last = times.get(times.size() - 1);
         Duration unused = Duration.between(last, clock.instant());
         return unused.compareTo(Duration.between(times.get(0), last)) < 0 && unused.compareTo(MOST_IN_USE) < 0;
+    }
+
+    /** Votes without a time do not show when the key was last used, so this member watches the mark itself. */
+    private boolean markMayMove(KeyState state) {
+        long now = nanoTime.getAsLong();
+        SeenMark seen = marks.merge(
+                state.key(),
+                new SeenMark(state.mark(), now),
+                (before, present) -> before.mark().equals(present.mark()) ? before : present);
+        return now - seen.sinceNanos() < UNDATED_IN_USE.toNanos();
     }
 
     /** The reading of a key's chain, begun now if it is due and there is an address. */

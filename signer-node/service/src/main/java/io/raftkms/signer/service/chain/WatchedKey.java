@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.chain;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.signer.service.rpc.ValidatorSet;
@@ -39,6 +41,10 @@ import java.util.stream.Stream;
  * <p>After a move-in, a node that lags shows the last votes of the stopped signer as if they were new. So a vote was made
  * after the move-in only if this cluster has signed at or below its height, or if the vote's own time is later than the
  * moment at which this member first saw the key ready to sign.
+ *
+ * <p>A vote in an aggregate is {@linkplain ChainSignatures#isOnlyClaimed only the node's claim}. It counts as valid while the
+ * mark is unconfirmed, when the node is trusted anyway. Afterwards it is only a warning, or else any RPC node could stop a
+ * key that is in use. If votes have no time, a copy of the key that casts the same vote as the cluster cannot be seen.
  */
 final class WatchedKey {
     /**
@@ -51,6 +57,7 @@ final class WatchedKey {
     static final Duration CLOCK_MARGIN = Duration.ofSeconds(5);
 
     private static final long NOT_BEGUN = -1;
+    private static final Logger LOG = LoggerFactory.getLogger(WatchedKey.class);
 
     private final KeyId key;
     private final ChainSignatures signatures;
@@ -63,6 +70,10 @@ final class WatchedKey {
     private long firstSignedHeight = Long.MAX_VALUE;
     private long certainFrom = NOT_BEGUN;
     private Optional<KeyState> state = Optional.empty();
+    /** The block of the last foreign vote that was not believed, until a hundred commits had none. */
+    private Optional<Long> claimedAt = Optional.empty();
+
+    private int sinceClaim;
 
     WatchedKey(KeyId key, Clock clock) {
         this.key = key;
@@ -94,6 +105,9 @@ final class WatchedKey {
      * @return false if the validator was outside the set, so that nothing was counted
      */
     boolean count(Commit commit, CommitResult result, Optional<ValidatorSet> set) {
+        if (claimedAt.isPresent() && ++sinceClaim > Attendance.WINDOW) {
+            claimedAt = Optional.empty();
+        }
         proposals.add(commit);
         boolean inside = attendance.add(commit, result, set);
         if (!inside) {
@@ -121,7 +135,28 @@ final class WatchedKey {
 
     /** A sentence for each thing that is wrong. */
     Stream<String> warnings() {
-        return Stream.of(attendance.warning(), proposals.warning()).flatMap(Optional::stream);
+        return Stream.of(attendance.warning(), proposals.warning(), claimedAt.map(this::claimWarning))
+                .flatMap(Optional::stream);
+    }
+
+    /** Whether the RPC node's word is enough to raise the mark or the alarm. */
+    boolean believesClaims() {
+        return state.flatMap(KeyState::doubt).isPresent();
+    }
+
+    /** Takes note of a foreign vote that is only the node's claim. */
+    void noteClaim(long height) {
+        if (claimedAt.isEmpty()) {
+            LOG.warn("{}", claimWarning(height));
+        }
+        claimedAt = Optional.of(height);
+        sinceClaim = 0;
+    }
+
+    private String claimWarning(long height) {
+        return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
+                + height + " that this cluster did not sign. An aggregate signature cannot prove that, so the key is not"
+                + " stopped; if a block explorer shows the vote too, another signer has the key";
     }
 
     void remember(KeyState now) {
@@ -178,6 +213,7 @@ final class WatchedKey {
     /** The next commit is the first one of a row. */
     void startRow() {
         certainFrom = NOT_BEGUN;
+        claimedAt = Optional.empty();
         attendance.forget();
         proposals.forget();
     }
@@ -211,7 +247,7 @@ final class WatchedKey {
         if (signed.has(at.get(), vote.signBytes())) {
             return CommitResult.IN_TIME;
         }
-        boolean afterMoveIn = height >= firstSignedHeight || found.timestamp().isAfter(movedIn.plus(CLOCK_MARGIN));
+        boolean afterMoveIn = height >= firstSignedHeight || found.notBefore().isAfter(movedIn.plus(CLOCK_MARGIN));
         boolean certain = height >= certainFrom && afterMoveIn && signed.isCertain(at.get());
         boolean valid =
                 certain && signatures.above(HeightRoundStep.ZERO, commit).isPresent();

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.protocol.KeyType;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -16,6 +17,10 @@ import java.util.function.LongSupplier;
  * The signatures of one key on one chain, as a node's commits show them. Only what verifies under the key counts, so a
  * node cannot invent a signature. It can hide them, and prevotes, proposals and votes that came too late are in no
  * commit: to find nothing proves nothing.
+ *
+ * <p>The exception is a vote of a BLS key in an aggregate. It counts, but is {@linkplain #isOnlyClaimed only the node's
+ * claim}. To verify the aggregate would add nothing: the other keys come from the same node, which can choose them so that
+ * they cancel this one.
  */
 public final class ChainSignatures {
     /** How many blocks are read one by one, at the top and right above the mark. */
@@ -40,13 +45,36 @@ public final class ChainSignatures {
         return address;
     }
 
-    /** Position of the key's precommit in a commit, if it has a valid one above the mark. */
+    /** Position of the key's precommit in a commit, if it has a valid or an aggregated one above the mark. */
     public Optional<HeightRoundStep> above(HeightRoundStep mark, Commit commit) {
-        Optional<CanonicalVote> vote = precommit(commit).map(found -> found.vote(key.chainId()));
-        return vote.flatMap(CanonicalVote::at)
+        return precommit(commit).flatMap(found -> found.vote(key.chainId())
+                .at()
                 .filter(at -> at.compareTo(mark) > 0)
-                .filter(at -> verifier.verifies(
-                        vote.get().signBytes(), precommit(commit).get().signature()));
+                .filter(at -> isAggregated(found) || verifies(found)));
+    }
+
+    /** Whether the commit lists a precommit of the key in an aggregate, so that the node could have invented it. */
+    public boolean isOnlyClaimed(Commit commit) {
+        return precommit(commit).filter(this::isOnlyClaimed).isPresent();
+    }
+
+    /** The same for the key's precommit from a commit. */
+    public boolean isOnlyClaimed(Precommit precommit) {
+        return isAggregated(precommit) && !verifies(precommit);
+    }
+
+    /** Only BLS signatures can be aggregated, so on other chains a node gains nothing by that flag. */
+    private boolean isAggregated(Precommit precommit) {
+        return precommit.aggregated() && key.publicKey().type() == KeyType.BLS12_381;
+    }
+
+    private boolean verifies(Precommit precommit) {
+        return verifier.verifies(precommit.vote(key.chainId()).signBytes(), precommit.signature());
+    }
+
+    /** What follows the words "has a signature of ADDRESS" if that {@linkplain #isOnlyClaimed is only claimed}. */
+    public static String caveat(boolean onlyClaimed) {
+        return onlyClaimed ? " (in an aggregate, as the RPC node says)" : "";
     }
 
     private Optional<Precommit> precommit(Commit commit) {
@@ -57,10 +85,11 @@ public final class ChainSignatures {
      * What a search found.
      *
      * @param highest the highest position with a signature above the mark; empty if none was found
+     * @param onlyClaimed whether that signature {@linkplain #isOnlyClaimed is only the node's claim}
      * @param newest height of the newest block, as the node says; 0 if it did not answer
      * @param trouble why fewer commits were read than there are to read; empty if nothing failed
      */
-    public record Search(Optional<HeightRoundStep> highest, long newest, Optional<String> trouble) {}
+    public record Search(Optional<HeightRoundStep> highest, boolean onlyClaimed, long newest, Optional<String> trouble) {}
 
     /**
      * Searches a node's commits for signatures above a mark. A node that is catching up is searched too: what the key
@@ -73,9 +102,9 @@ public final class ChainSignatures {
         SearchRun reading = new SearchRun(node, mark, nanoTime, nanoTime.getAsLong() + limit.toNanos());
         try {
             reading.run();
-            return new Search(reading.highest, reading.newest, Optional.empty());
+            return new Search(reading.highest, reading.onlyClaimed, reading.newest, Optional.empty());
         } catch (IOException e) {
-            return new Search(reading.highest, reading.newest, Optional.of(e.getMessage()));
+            return new Search(reading.highest, reading.onlyClaimed, reading.newest, Optional.of(e.getMessage()));
         }
     }
 
@@ -96,7 +125,7 @@ public final class ChainSignatures {
         return new CommandException(
                 MessageCode.MARK_BELOW_SIGNATURE,
                 "the commit of block " + signed.height() + " on chain " + key.chainId() + " has a signature of "
-                        + address + ", but the key would "
+                        + address + caveat(found.onlyClaimed()) + ", but the key would "
                         + (mark.equals(HeightRoundStep.ZERO)
                                 ? "begin as if it had signed nothing"
                                 : "sign above " + mark.asMark())
@@ -120,6 +149,7 @@ public final class ChainSignatures {
         private final LongSupplier nanoTime;
         private final long deadline;
         private Optional<HeightRoundStep> highest = Optional.empty();
+        private boolean onlyClaimed;
         private long newest;
         private int read;
 
@@ -174,10 +204,12 @@ public final class ChainSignatures {
             if (read == MOST_READ || nanoTime.getAsLong() - deadline > 0) {
                 throw new IOException("node " + node + ": only " + read + " commits could be read in time");
             }
-            Optional<HeightRoundStep> found = above(mark, commit(height));
+            Commit commit = commit(height);
+            Optional<HeightRoundStep> found = above(mark, commit);
             read++;
             if (found.isPresent() && (highest.isEmpty() || found.get().compareTo(highest.get()) > 0)) {
                 highest = found;
+                onlyClaimed = isOnlyClaimed(commit);
             }
             return found.isPresent();
         }

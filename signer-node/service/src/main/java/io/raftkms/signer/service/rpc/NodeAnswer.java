@@ -1,5 +1,8 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.protocol.files.Bech32;
+import io.raftkms.protocol.network.Network;
+import java.util.HexFormat;
 import io.raftkms.protocol.signbytes.BlockId;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.privval.PrintableText;
@@ -21,7 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}.
+ * A JSON-RPC answer of a validator node. An unexpected answer leads to an {@link IOException}. The answer of a
+ * fork is first {@linkplain Network#toStockAnswer rewritten} to the shape that upstream gives it.
  *
  * @param result the answer without its envelope
  */
@@ -47,7 +51,7 @@ record NodeAnswer(JsonNode result) {
     static NodeAnswer parse(int status, byte[] body) throws IOException {
         JsonNode answer;
         try {
-            answer = Json.LENIENT.readTree(body);
+            answer = Network.toStockAnswer(Json.LENIENT.readTree(body));
         } catch (IOException e) {
             throw new IOException("status " + status + " and no JSON", e);
         }
@@ -96,17 +100,18 @@ record NodeAnswer(JsonNode result) {
             throw new IOException("the answer is not the commit of height " + height);
         }
         requireChain(chainId, header.path("chain_id").asText());
+        Instant time = time(header, "time");
         Map<String, Optional<Precommit>> precommits = new HashMap<>();
         for (JsonNode one : commit.path("signatures")) {
             if (one.path("block_id_flag").asInt() != ABSENT) {
-                precommits.put(address(one.path("validator_address")), Precommit.parse(height, commit, one));
+                precommits.put(address(one.path("validator_address")), Precommit.parse(height, time, commit, one));
             }
         }
         return new Commit(
                 height,
                 commit.path("round").asInt(),
                 committedBlock(commit),
-                time(header, "time"),
+                time,
                 precommits,
                 result.path("canonical").asBoolean(false),
                 commit.path("signatures").size(),
@@ -182,8 +187,16 @@ record NodeAnswer(JsonNode result) {
         }
     }
 
-    private static String address(JsonNode hex) {
-        return hex.asText().toUpperCase(Locale.ROOT);
+    /** Upper-case hex, from hex or bech32. */
+    private static String address(JsonNode written) {
+        String text = written.asText();
+        String hex = text.chars().allMatch(HexFormat::isHexDigit)
+                ? text
+                : Bech32.decode(text)
+                        .flatMap(Bech32::bytes)
+                        .map(bytes -> HexFormat.of().formatHex(bytes.toByteArray()))
+                        .orElse(text);
+        return hex.toUpperCase(Locale.ROOT);
     }
 
     private static Instant time(JsonNode parent, String field) throws IOException {

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.protocol.network.Network;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -16,14 +17,32 @@ import java.util.Optional;
  * A validator's precommit in a commit. Nothing about it is verified: any node can claim it.
  *
  * @param blockId the block, or {@link BlockId#NIL}
+ * @param timestamp empty on a network whose votes have no time
+ * @param blockTime in the header of the block at this height
+ * @param aggregated whether the commit has one signature for all validators that voted alike. Then {@code signature} is
+ *     that aggregate or empty, and verifies under one key only if no other validator voted alike
  */
-public record Precommit(long height, long round, BlockId blockId, Instant timestamp, ByteString signature) {
+public record Precommit(
+        long height,
+        long round,
+        BlockId blockId,
+        Optional<Instant> timestamp,
+        Instant blockTime,
+        ByteString signature,
+        boolean aggregated) {
     /** {@code BlockIDFlagCommit}: the vote is for the block; any other vote in a commit is for nil. */
     private static final int FOR_THE_BLOCK = 2;
 
     /** The vote that the signature has to cover. */
     public CanonicalVote vote(String chainId) {
-        return new CanonicalVote(Step.PRECOMMIT.messageType(), height, round, blockId, timestamp, chainId);
+        CanonicalVote vote = new CanonicalVote(
+                Step.PRECOMMIT.messageType(), height, round, blockId, timestamp.orElse(GoTime.ZERO), chainId);
+        return timestamp.isPresent() ? vote : vote.undated();
+    }
+
+    /** The vote's own time, or else that of its block, which is not later. */
+    public Instant notBefore() {
+        return timestamp.orElse(blockTime);
     }
 
     /**
@@ -31,17 +50,25 @@ public record Precommit(long height, long round, BlockId blockId, Instant timest
      *
      * @param commit the whole commit, which contains round and block
      */
-    static Optional<Precommit> parse(long height, JsonNode commit, JsonNode one) {
+    static Optional<Precommit> parse(long height, Instant blockTime, JsonNode commit, JsonNode one) {
         try {
-            boolean forTheBlock = one.path("block_id_flag").asInt() == FOR_THE_BLOCK;
-            BlockId block = forTheBlock ? blockId(commit.path("block_id")) : BlockId.NIL;
+            int flag = one.path("block_id_flag").asInt();
+            int stockFlag = Network.stockCommitFlag(flag);
+            JsonNode named = one.has("block_id") ? one : commit;
+            BlockId block = stockFlag == FOR_THE_BLOCK ? blockId(named.path("block_id")) : BlockId.NIL;
             Instant timestamp = Instant.parse(one.path("timestamp").asText());
-            byte[] signature = Base64.getDecoder().decode(one.path("signature").asText());
+            byte[] signature = Base64.getDecoder().decode(one.path("signature").asText(""));
             if (!GoTime.isEncodable(timestamp)) {
                 return Optional.empty();
             }
-            long round = commit.path("round").asLong();
-            return Optional.of(new Precommit(height, round, block, timestamp, ByteString.copyFrom(signature)));
+            return Optional.of(new Precommit(
+                    height,
+                    commit.path("round").asLong(),
+                    block,
+                    Optional.of(timestamp).filter(time -> !time.equals(GoTime.ZERO)),
+                    blockTime,
+                    ByteString.copyFrom(signature),
+                    stockFlag != flag));
         } catch (IllegalArgumentException | DateTimeException malformed) {
             return Optional.empty();
         }

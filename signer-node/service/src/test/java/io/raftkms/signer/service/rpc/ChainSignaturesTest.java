@@ -46,7 +46,7 @@ class ChainSignaturesTest {
     void signerThatIsInUseIsFoundInTheNewestBlock() throws Exception {
         signs(height -> true);
 
-        assertThat(search(800_000)).isEqualTo(new ChainSignatures.Search(at(NEWEST), NEWEST, Optional.empty()));
+        assertThat(search(800_000)).isEqualTo(new ChainSignatures.Search(at(NEWEST), false, NEWEST, Optional.empty()));
         assertThat(node.read).containsExactly(NEWEST);
     }
 
@@ -72,7 +72,7 @@ class ChainSignaturesTest {
     void signaturesUpToTheMarkAreNoneAboveIt() throws Exception {
         signs(height -> height <= 912_345);
 
-        assertThat(search(912_345)).isEqualTo(new ChainSignatures.Search(Optional.empty(), NEWEST, Optional.empty()));
+        assertThat(search(912_345)).isEqualTo(new ChainSignatures.Search(Optional.empty(), false, NEWEST, Optional.empty()));
         HeightRoundStep justBefore = new HeightRoundStep(912_345, 0, Step.PREVOTE);
         assertThat(signatures
                         .search(new NodeRpc(node.uri()), justBefore, LIMIT, nanos::get)
@@ -94,7 +94,7 @@ class ChainSignaturesTest {
         node.keepsFrom(NEWEST - 1000);
         signs(height -> height < NEWEST - 500);
 
-        assertThat(search(5)).isEqualTo(new ChainSignatures.Search(at(NEWEST - 501), NEWEST, Optional.empty()));
+        assertThat(search(5)).isEqualTo(new ChainSignatures.Search(at(NEWEST - 501), false, NEWEST, Optional.empty()));
     }
 
     @Test
@@ -129,7 +129,7 @@ class ChainSignaturesTest {
         node.answersOnce("/commit", 500, FakeNode.notYet(NEWEST));
         node.answersOnce("/commit", 502, "<html>Bad Gateway</html>");
 
-        assertThat(search(1)).isEqualTo(new ChainSignatures.Search(at(NEWEST), NEWEST, Optional.empty()));
+        assertThat(search(1)).isEqualTo(new ChainSignatures.Search(at(NEWEST), false, NEWEST, Optional.empty()));
     }
 
     @Test

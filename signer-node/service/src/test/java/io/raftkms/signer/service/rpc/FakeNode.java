@@ -77,6 +77,7 @@ public final class FakeNode implements AutoCloseable {
 
     private final Queue<Odd> odd = new ConcurrentLinkedQueue<>();
     private volatile boolean failing;
+    private volatile boolean aggregates;
     private volatile long step = 1;
 
     /**
@@ -190,6 +191,11 @@ public final class FakeNode implements AutoCloseable {
 
     private record SignedVote(CanonicalVote vote, ByteString signature) {}
 
+    /** From now on, the validator's precommits are listed as on Berachain: without a time, and in another's aggregate. */
+    public void aggregates() {
+        aggregates = true;
+    }
+
     /** Sets how many blocks the node makes from one request to the next. */
     public void makes(long blocks) {
         step = blocks;
@@ -293,6 +299,10 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private String ownSignature(long block, Optional<SignedVote> vote) {
+        if (vote.isPresent() && aggregates) {
+            return "{\"block_id_flag\":" + (vote.get().vote().blockId().isNil() ? 7 : 5) + ",\"validator_address\":\""
+                    + address + "\",\"timestamp\":\"0001-01-01T00:00:00Z\",\"signature\":null}";
+        }
         if (vote.isPresent()) {
             return "{\"block_id_flag\":" + (vote.get().vote().blockId().isNil() ? 3 : 2) + ",\"validator_address\":\""
                     + address + "\",\"timestamp\":\"" + vote.get().vote().timestamp() + "\",\"signature\":\""
