@@ -3,6 +3,7 @@ package io.raftkms.protocol.files;
 import com.google.protobuf.ByteString;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /**
  * Bech32 text (BIP-173): a prefix, the digit 1, data in groups of five bits, six characters of checksum.
@@ -69,11 +70,19 @@ public record Bech32(String prefix, ByteString groups) {
      * Returns empty if the text is not bech32: mixed case, foreign character, missing part, wrong length or checksum.
      */
     public static Optional<Bech32> decode(String text) {
+        return text.length() > MAX_CHARS ? Optional.empty() : decode(text, Bech32::new);
+    }
+
+    /** The bytes of a text of any length: public keys exceed the limit of BIP-173. */
+    static Optional<ByteString> bytesOfAnyLength(String text) {
+        return decode(text, (prefix, groups) -> groups).flatMap(Bech32::toBytes);
+    }
+
+    private static <T> Optional<T> decode(String text, BiFunction<String, ByteString, T> ofPrefixAndGroups) {
         String lower = text.toLowerCase(Locale.ROOT);
         int separator = lower.lastIndexOf('1');
         if (!isVisible(text)
                 || isMixed(text)
-                || text.length() > MAX_CHARS
                 || separator < 1
                 || separator + 1 + CHECKSUM_GROUPS > text.length()) {
             return Optional.empty();
@@ -89,11 +98,15 @@ public record Bech32(String prefix, ByteString groups) {
         if (!isPrefix(prefix) || checksum(prefix, groups) != 1) {
             return Optional.empty();
         }
-        return Optional.of(new Bech32(prefix, ByteString.copyFrom(groups, 0, groups.length - CHECKSUM_GROUPS)));
+        return Optional.of(ofPrefixAndGroups.apply(prefix, ByteString.copyFrom(groups, 0, groups.length - CHECKSUM_GROUPS)));
     }
 
     /** The data as whole bytes; empty unless the remaining bits are at most four and all zero. */
     public Optional<ByteString> bytes() {
+        return toBytes(groups);
+    }
+
+    private static Optional<ByteString> toBytes(ByteString groups) {
         ByteString.Output bytes = ByteString.newOutput();
         int buffer = 0;
         int bits = 0;

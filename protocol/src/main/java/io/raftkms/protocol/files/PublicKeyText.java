@@ -20,11 +20,18 @@ public final class PublicKeyText {
 
     private static final ByteString AMINO_SECP256K1 = ByteString.fromHex("eb5ae98721");
 
+    /** Newer Amino wraps the key in a protobuf {@code Any}. */
+    private static final ByteString AMINO_ANY_ED25519 = ByteString.fromHex("0a11")
+            .concat(ByteString.copyFromUtf8(KeyTypeNames.AMINO_PUBLIC))
+            .concat(ByteString.fromHex("12220a20"));
+
+    private static final int COMPRESSED_BLS_BYTES = 48;
+
     /** The fields in which answers of nodes and of the Cosmos SDK nest a validator's key. */
     private static final List<String> WRAPPERS = List.of(
-            "result", "validator_info", "ValidatorInfo", "validator", "consensus_pubkey", "pub_key", "pubkey", "PubKey");
+            "result", "validator_info", "ValidatorInfo", "validator", "validator_key", "consensus_pubkey", "pub_key", "pubkey", "PubKey");
 
-    private static final List<String> VALUES = List.of("public_key", "publicKey", "key", "value");
+    private static final List<String> VALUES = List.of("public_key", "publicKey", "pub_key", "consensus_pubkey", "key", "value");
     private static final List<String> TYPES = List.of("@type", "type", "key_type", "keyType");
 
     private PublicKeyText() {}
@@ -71,17 +78,20 @@ public final class PublicKeyText {
     }
 
     private static ConsensusPublicKey ofText(String text) {
-        Optional<ByteString> amino = Bech32.decode(text).flatMap(Bech32::bytes);
+        Optional<ByteString> amino = Bech32.bytesOfAnyLength(text);
         if (amino.isPresent()) {
-            return Stream.of(AMINO_ED25519, AMINO_SECP256K1)
+            return Stream.of(AMINO_ED25519, AMINO_SECP256K1, AMINO_ANY_ED25519)
                     .filter(amino.get()::startsWith)
                     .findFirst()
                     .map(prefix -> ConsensusPublicKey.ofBytes(amino.get().substring(prefix.size())))
                     .orElseThrow(() -> new IllegalArgumentException("this bech32 text is no key; an address is not enough"));
         }
         int digits = text.indexOf(':') + 1;
-        return ConsensusPublicKey.ofHex(text.substring(0, digits)
-                + HexFormat.of().formatHex(bytes(text.substring(digits)).toByteArray()));
+        ByteString bytes = bytes(text.substring(digits));
+        if (bytes.size() == COMPRESSED_BLS_BYTES) {
+            throw new IllegalArgumentException("48 bytes may be a compressed BLS12-381 key; give its uncompressed form");
+        }
+        return ConsensusPublicKey.ofHex(text.substring(0, digits) + HexFormat.of().formatHex(bytes.toByteArray()));
     }
 
     private static ByteString bytes(String text) {

@@ -43,6 +43,7 @@ class NodeFilesTest {
         "polygon,polygon-test-1",
         "secp256k1eth,stock40-test-1",
         "gno,gno-test-1",
+        "berachain,berachain-test-1",
         "sei,sei-test-1",
         "greenfield,greenfield-test-1",
         "celestia,celestia-test-1"

@@ -2,11 +2,9 @@ package io.raftkms.signer.cli.keys;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
@@ -472,8 +470,6 @@ public final class SoftsignCommand extends CommandGroup {
      * object.
      */
     static final class KeyOutput {
-        private static final String SUFFIX = "valcons";
-
         @Spec(Spec.Target.MIXEE)
         private CommandSpec spec;
 
@@ -481,7 +477,7 @@ public final class SoftsignCommand extends CommandGroup {
                 names = "--prefix",
                 defaultValue = "cosmos",
                 paramLabel = "PREFIX",
-                description = "The chain's address prefix, as cosmos or osmo, or g for gno.land (default: ${DEFAULT-VALUE}).")
+                description = "The " + ConsensusPrefix.HELP + " (default: ${DEFAULT-VALUE}).")
         private String prefix;
 
         @Option(names = "--json", description = "Prints one JSON object.")
@@ -489,10 +485,8 @@ public final class SoftsignCommand extends CommandGroup {
 
         /** Called before anything is written, so that a wrong option does not leave a key behind. */
         void requireUsablePrefix() {
-            // Any address will do, since all have the same length.
-            ConsensusAddress sample = new ConsensusAddress(ByteString.copyFrom(new byte[20]));
             try {
-                sample.bech32(addressPrefix());
+                ConsensusPrefix.of(prefix);
             } catch (IllegalArgumentException e) {
                 throw new ParameterException(spec.commandLine(), "--prefix: " + e.getMessage());
             }
@@ -538,11 +532,11 @@ public final class SoftsignCommand extends CommandGroup {
                 if (!share.isEmpty()) {
                     out.println("share       " + share);
                 }
-                out.println("public key  " + PublicKeyText.base64(key) + "  (base64)");
+                out.println("public key  " + key.typePrefix() + PublicKeyText.base64(key) + "  (base64)");
                 out.println("            " + PublicKeyText.hex(key) + "  (hex)");
                 out.println("            " + PublicKeyText.cosmosJson(key));
                 out.println("address     " + address.hex());
-                out.println("            " + address.bech32(addressPrefix()));
+                out.println("            " + address.bech32(ConsensusPrefix.of(prefix)));
                 if (key.type().onSecp256k1() && key.type() != KeyType.SECP256K1) {
                     out.println("            0x" + address.hex().toLowerCase(Locale.ROOT));
                 }
@@ -571,19 +565,7 @@ public final class SoftsignCommand extends CommandGroup {
                     .put("public_key", PublicKeyText.base64(key))
                     .put("public_key_hex", PublicKeyText.hex(key))
                     .put("address", address.hex())
-                    .put("consensus_address", address.bech32(addressPrefix()));
-        }
-
-        /**
-         * The prefix for consensus addresses. The operator may give the chain's own prefix, or that of consensus addresses
-         * or consensus keys, as found in other files.
-         */
-        private String addressPrefix() {
-            String chain = Bech32.prefix(prefix).orElse(prefix);
-            if (chain.endsWith(SUFFIX + "pub")) {
-                return chain.substring(0, chain.length() - "pub".length());
-            }
-            return chain.endsWith(SUFFIX) || chain.equals(ConsensusAddress.AMINO_PREFIX) ? chain : chain + SUFFIX;
+                    .put("consensus_address", address.bech32(ConsensusPrefix.of(prefix)));
         }
     }
 }

@@ -58,20 +58,40 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Mixin
         private ResultOption result;
 
+        @Option(
+                names = {"-p", "--prefix"},
+                paramLabel = "PREFIX",
+                description = "Also show each address in bech32, with this " + ConsensusPrefix.HELP + ".")
+        private String prefix;
+
         ListCommand(Environment environment) {
             super(environment);
         }
 
         @Override
         public Integer call() throws KeyFaultException {
+            Optional<String> bech32 = addressPrefix();
             List<KeyLine> keys = device.inSession(environment, ListCommand::keys);
             result.print(keys, text -> {
-                keys.forEach(text::println);
+                for (KeyLine key : keys) {
+                    text.println(key);
+                    if (bech32.isPresent() && !key.address().isEmpty()) {
+                        text.println("  " + new ConsensusAddress(ByteString.fromHex(key.address())).bech32(bech32.get()));
+                    }
+                }
                 if (keys.isEmpty()) {
                     text.println("no keys that this authentication key can see");
                 }
             });
             return 0;
+        }
+
+        private Optional<String> addressPrefix() {
+            try {
+                return Optional.ofNullable(prefix).map(ConsensusPrefix::of);
+            } catch (IllegalArgumentException e) {
+                throw usage("--prefix: " + e.getMessage());
+            }
         }
 
         private static List<KeyLine> keys(YubiHsm session) throws KeyUnusableException {

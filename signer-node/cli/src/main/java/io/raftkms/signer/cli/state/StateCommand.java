@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.state;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.cli.console.PublicKeyArgument;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -328,13 +331,24 @@ public final class StateCommand extends CommandGroup {
                 ExitHelp.NOT_RUNNING
             })
     static final class StateShowCommand extends MemberCommand<LedgerReport> {
+        private Configuration settings;
+
         StateShowCommand(Environment environment) {
             super(environment);
         }
 
         @Override
         protected LedgerReport ask(MemberConnection connection) {
+            settings = connection.configuration();
             return connection.ledger();
+        }
+
+        /** The address as explorers show it, if the configuration or the chain id tells the prefix. */
+        private Optional<String> bech32(KeyReport key) {
+            return settings.chain(key.chainId())
+                    .flatMap(ChainSettings::addressPrefix)
+                    .or(() -> AddressPrefix.ofChainId(key.chainId()))
+                    .map(prefix -> new ConsensusAddress(ByteString.fromHex(key.address())).bech32(prefix));
         }
 
         @Override
@@ -349,6 +363,7 @@ public final class StateCommand extends CommandGroup {
                 out.println("chain        " + key.chainId());
                 out.println("key          " + key.keyType() + " " + key.publicKey());
                 out.println("address      " + key.address());
+                bech32(key).ifPresent(address -> out.println("             " + address));
                 String from = key.pausedFrom() == null ? "" : " from height " + key.pausedFrom() + " on";
                 out.println("state        " + key.state() + from + ", " + key.enrolment());
                 out.println("mark         " + Text.mark(key.mark())

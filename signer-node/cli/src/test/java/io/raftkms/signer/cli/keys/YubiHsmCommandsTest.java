@@ -111,7 +111,7 @@ class YubiHsmCommandsTest {
         assertThat(ok("keys generate 1 -p cosmosvalconspub -b steakz4u-validator-key.enc" + ADMIN))
                 .contains("\ncosmosvalconspub1zcjduepq");
         ok("keys generate 2 -t consensus -w 1 -b second.enc" + ADMIN);
-        ok("keys list");
+        assertThat(ok("keys list -p osmo")).contains("\n  osmovalcons1");
         ok("keys export --id 1 steakz4u2-validator-key.enc" + ADMIN);
         hsm.remove(FakeYubiHsm.ASYMMETRIC_KEY, 1);
         assertThat(ok("keys import steakz4u-validator-key.enc" + ADMIN)).contains("imported key 1");

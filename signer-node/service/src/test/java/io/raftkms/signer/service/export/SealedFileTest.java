@@ -80,6 +80,27 @@ class SealedFileTest {
         assertThat(StateFile.parse(file.tmkms()).at()).isEqualTo(HeightRoundStep.ZERO);
     }
 
+    @Test
+    void aminoHoldsTheLastBytesWithTheirSignature() throws Exception {
+        SealedFile file = SealedFile.of(signed().closed());
+        ByteString signature = KEY.sign(bytes(), Duration.ofSeconds(1)).join();
+
+        StateFile read = StateFile.parse(file.nodeFile(ExportFormat.AMINO, Optional.of(signature)));
+
+        assertThat(ImportedState.of(read, CHAIN, KEY.publicKey())).isEqualTo(new ImportedState.Reusable(AT, bytes()));
+    }
+
+    /** Without a signature, the file is read as one of tmkms, which is one step higher. */
+    @Test
+    void barePositionInAminoIsNotTakenForTheStateOfAnotherSigner() throws Exception {
+        byte[] exported = floor(AT).nodeFile(ExportFormat.AMINO, Optional.empty());
+        byte[] later = floor(HeightRoundStep.endOf(13)).nodeFile(ExportFormat.AMINO, Optional.empty());
+
+        assertThat(StateFile.parse(exported).at()).isGreaterThan(AT);
+        assertThat(floor(AT).isUnusedExport(exported)).isTrue();
+        assertThat(floor(AT).isUnusedExport(later)).isFalse();
+    }
+
     private static SealedFile floor(HeightRoundStep at) {
         return SealedFile.of(
                 KeyState.enrolled(ID, new Enrolment.Floor(at, Optional.empty())).closed());
