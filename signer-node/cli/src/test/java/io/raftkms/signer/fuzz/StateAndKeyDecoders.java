@@ -1,5 +1,6 @@
 package io.raftkms.signer.fuzz;
 
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;
@@ -8,6 +9,7 @@ import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.ImportedKey;
 import io.raftkms.protocol.files.Passphrase;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
+import io.raftkms.protocol.files.PublicKeyText;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.protocol.files.SoftsignKey;
@@ -61,7 +63,7 @@ final class StateAndKeyDecoders {
                 Decoder.of(
                         "bech32",
                         "addresses and keys of tmkms",
-                        bytes -> Bech32.decode(new String(bytes, StandardCharsets.ISO_8859_1)),
+                        StateAndKeyDecoders::publicKey,
                         "protocol.files.Bech32"));
     }
 
@@ -75,6 +77,12 @@ final class StateAndKeyDecoders {
                 from,
                 bytes -> Refusal.orResult(FileFormatException.class, () -> parser.parse(bytes)),
                 "protocol.files." + reader);
+    }
+
+    private static void publicKey(byte[] bytes) throws Exception {
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        Bech32.decode(text);
+        Refusal.orResult(IllegalArgumentException.class, () -> PublicKeyText.parse(text));
     }
 
     private static void horcruxState(byte[] bytes) throws Exception {
@@ -98,6 +106,7 @@ final class StateAndKeyDecoders {
     private static void seed(byte[] bytes) throws Exception {
         Refusal.orResult(FileFormatException.class, () -> IdentityKeyText.parse(bytes.clone()));
         Refusal.orResult(FileFormatException.class, () -> ImportedKey.parse(bytes.clone(), true));
+        Refusal.orResult(FileFormatException.class, () -> ImportedKey.parse(bytes.clone(), KeyType.SECP256K1_ETH));
         for (SoftsignFormat format : SoftsignFormat.values()) {
             Refusal.orResult(FileFormatException.class, () -> SoftsignKey.parse(format, bytes.clone()));
         }

@@ -3,6 +3,7 @@ package io.raftkms.signer.signing.keys;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Bls12381;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.MlDsa65;
 import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.files.ConsensusAddress;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A key in memory. Signs on the calling thread, since that takes less time than a change of threads. For Ed25519 it
@@ -20,6 +23,8 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  * wiped. The parameter classes around them do not give access to the seed.
  */
 public final class SoftsignConsensusKey implements ConsensusKey {
+    private static final Logger LOG = LoggerFactory.getLogger(SoftsignConsensusKey.class);
+
     private final SecretSeed seed;
     private final ConsensusPublicKey publicKey;
     private final byte[] publicBytes;
@@ -29,6 +34,10 @@ public final class SoftsignConsensusKey implements ConsensusKey {
         this.seed = seed;
         this.publicKey = seed.publicKey();
         this.publicBytes = publicKey.bytes().toByteArray();
+        if (publicKey.type() == KeyType.BLS12_381) {
+            Bls12381.slownessWarning()
+                    .ifPresent(warning -> LOG.warn("{}; see \"BLS keys\" in docs/performance.md", warning));
+        }
     }
 
     @Override
