@@ -2,6 +2,7 @@ package io.raftkms.signer.simulator;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;
@@ -22,7 +23,7 @@ import java.util.function.LongConsumer;
 /**
  * Simulates a chain with one validator that proposes every block. For each height it requests a proposal, a prevote and
  * a precommit, and once the public key, as consensus does after each commit. Requests follow one another, as in
- * CometBFT's single consensus routine.
+ * CometBFT's single consensus routine. On a fork, the proposal follows the further requests that it needs there.
  */
 public final class ChainDriver {
     private final SimulatedValidator validator;
@@ -99,9 +100,7 @@ public final class ChainDriver {
     private void height(PacedRun now, long height) throws InterruptedException {
         BlockId block = Blocks.of("height " + height);
         now.pause();
-        now.note(
-                new HeightRoundStep(height, 0, Step.PROPOSAL),
-                validator.signProposal(new Proposal(height, 0, -1, block, clock.instant())));
+        now.note(new HeightRoundStep(height, 0, Step.PROPOSAL), propose(height, block));
         for (Step step : List.of(Step.PREVOTE, Step.PRECOMMIT)) {
             now.pause();
             ByteString carried = step == Step.PRECOMMIT ? extension : ByteString.EMPTY;
@@ -110,6 +109,17 @@ public final class ChainDriver {
                     validator.signVote(new Vote(step.messageType(), height, 0, block, clock.instant(), carried)));
         }
         validator.refreshPublicKey();
+    }
+
+    /** A proposal is lost with the first of its further requests that is not signed. */
+    private SigningOutcome propose(long height, BlockId block) throws InterruptedException {
+        for (PrivvalRequest extra : validator.extras(height)) {
+            SigningOutcome outcome = validator.sign(extra);
+            if (!(outcome instanceof SigningOutcome.Signed)) {
+                return outcome;
+            }
+        }
+        return validator.signProposal(new Proposal(height, 0, -1, block, clock.instant()));
     }
 
     /** One run of a driver: keeps its pace, and adds up how its requests ended. */

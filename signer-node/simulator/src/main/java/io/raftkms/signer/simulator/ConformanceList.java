@@ -1,10 +1,12 @@
 package io.raftkms.signer.simulator;
 
+import io.raftkms.protocol.network.Network;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -58,8 +60,13 @@ public final class ConformanceList {
         this.probe = new Probe(this.nodes, limits, startHeight);
     }
 
+    /** The checks for nodes of upstream CometBFT. */
     public static List<String> names() {
-        return checks().map(Check::name).toList();
+        return names(Network.stock());
+    }
+
+    public static List<String> names(Network network) {
+        return checks(network).map(Check::name).toList();
     }
 
     /** Number of heights used so far. The key cannot sign at these heights any more. */
@@ -68,10 +75,15 @@ public final class ConformanceList {
     }
 
     public List<Result> run(Consumer<Result> progress) throws InterruptedException {
+        return run(name -> true, progress);
+    }
+
+    /** Runs only the checks with the wanted names. */
+    public List<Result> run(Predicate<String> wanted, Consumer<Result> progress) throws InterruptedException {
         probe.startChain();
         List<Result> results = new ArrayList<>();
         String gone = "";
-        for (Check check : checks().toList()) {
+        for (Check check : checks(probe.node().network()).filter(one -> wanted.test(one.name())).toList()) {
             Result result = gone.isEmpty() ? run(check) : skipped(check, gone);
             boolean sound =
                     result.verdict() == ConformanceVerdict.PASSED || result.verdict() == ConformanceVerdict.SKIPPED;
@@ -125,8 +137,8 @@ public final class ConformanceList {
         return new Result(check.name(), check.demand(), verdict, failure, took);
     }
 
-    private static Stream<Check> checks() {
-        return Stream.of(SigningChecks.all(), LinkChecks.all(), SeveralNodesChecks.all())
+    private static Stream<Check> checks(Network network) {
+        return Stream.of(SigningChecks.all(), NetworkChecks.of(network), LinkChecks.all(), SeveralNodesChecks.all())
                 .flatMap(List::stream);
     }
 

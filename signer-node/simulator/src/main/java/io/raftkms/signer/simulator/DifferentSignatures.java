@@ -1,6 +1,7 @@
 package io.raftkms.signer.simulator;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class DifferentSignatures implements Observer {
     private long found;
     private String first;
 
-    private record Position(ByteString publicKey, String chainId, HeightRoundStep at) {}
+    private record Position(ConsensusPublicKey publicKey, String chainId, HeightRoundStep at) {}
 
     public DifferentSignatures(Observer next) {
         this.next = next;
@@ -34,7 +35,9 @@ public final class DifferentSignatures implements Observer {
 
     @Override
     public void observe(Observation observation) {
-        if (observation.event() == ObservedEvent.SIGNATURE && observation.kind() != Observation.Kind.EXTENSION) {
+        boolean hasPosition =
+                observation.kind() == Observation.Kind.VOTE || observation.kind() == Observation.Kind.PROPOSAL;
+        if (observation.event() == ObservedEvent.SIGNATURE && hasPosition) {
             compare(observation);
         }
         next.observe(observation);

@@ -1,5 +1,6 @@
 package io.raftkms.signer.simulator;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Dialect;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param listen an {@link InetSocketAddress} (Secret Connection) or a {@link java.net.UnixDomainSocketAddress}
  * @param dialect which fields it reads from replies, and how long a reply may be
  * @param extensions whether its chain has vote extensions; ignored in dialects without them
+ * @param network whose node it is: what it asks, and which replies it accepts
  */
 public record NodeSettings(
         String name,
@@ -20,32 +22,38 @@ public record NodeSettings(
         Dialect dialect,
         AcceptGeneration generation,
         NodeTimings timings,
-        boolean extensions) {
+        boolean extensions,
+        Network network) {
     /** A node of a current version, with the times of a real node. */
     public static NodeSettings defaults(String name, SocketAddress listen, String chainId) {
         return new NodeSettings(
-                name, listen, chainId, Dialect.V0_38, AcceptGeneration.REARMING, NodeTimings.defaults(), true);
+                name, listen, chainId, Dialect.V0_38, AcceptGeneration.REARMING, NodeTimings.defaults(), true, Network.stock());
+    }
+
+    /** A node of this network, in the dialect of its version. */
+    public NodeSettings withNetwork(Network other) {
+        return new NodeSettings(name, listen, chainId, other.node().dialect(), generation, timings, extensions, other);
     }
 
     public NodeSettings withDialect(Dialect other) {
-        return new NodeSettings(name, listen, chainId, other, generation, timings, extensions);
+        return new NodeSettings(name, listen, chainId, other, generation, timings, extensions, network);
     }
 
     public NodeSettings withGeneration(AcceptGeneration other) {
-        return new NodeSettings(name, listen, chainId, dialect, other, timings, extensions);
+        return new NodeSettings(name, listen, chainId, dialect, other, timings, extensions, network);
     }
 
     public NodeSettings withTimings(NodeTimings other) {
-        return new NodeSettings(name, listen, chainId, dialect, generation, other, extensions);
+        return new NodeSettings(name, listen, chainId, dialect, generation, other, extensions, network);
     }
 
     NodeSettings withListen(SocketAddress other) {
-        return new NodeSettings(name, other, chainId, dialect, generation, timings, extensions);
+        return new NodeSettings(name, other, chainId, dialect, generation, timings, extensions, network);
     }
 
     /** The same node on a chain with or without vote extensions. */
     public NodeSettings withExtensions(boolean enabled) {
-        return new NodeSettings(name, listen, chainId, dialect, generation, timings, enabled);
+        return new NodeSettings(name, listen, chainId, dialect, generation, timings, enabled, network);
     }
 
     /** Whether it expects an extension signature with every precommit for a block. */

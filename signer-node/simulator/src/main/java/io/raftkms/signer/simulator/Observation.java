@@ -2,6 +2,7 @@ package io.raftkms.signer.simulator;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 
 /**
@@ -12,7 +13,8 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
  * @param connection label of the connection; empty for requests and lost votes
  * @param kind what is signed
  * @param at zero for raw bytes
- * @param signBytes the requested bytes; for {@code SIGNATURE}, the signed bytes; for raw bytes, the body of the request
+ * @param signBytes the requested bytes; for {@code SIGNATURE}, the signed bytes; for raw bytes, the request in Celestia's
+ *     layout
  * @param signature the signature, empty if there is none
  * @param publicKey the key that the signer gave when the node started
  * @param beginNanos when the request was first sent, in nanoseconds since the Unix epoch
@@ -27,7 +29,7 @@ public record Observation(
         HeightRoundStep at,
         ByteString signBytes,
         ByteString signature,
-        ByteString publicKey,
+        ConsensusPublicKey publicKey,
         long beginNanos,
         long endNanos) {
     static final JsonMapper JSON = new JsonMapper();
@@ -36,8 +38,9 @@ public record Observation(
     public enum Kind {
         VOTE,
         PROPOSAL,
+        /** A vote extension; some forks have two for each precommit. */
         EXTENSION,
-        /** Raw bytes of Celestia. */
+        /** What a fork signs besides votes and proposals, such as Celestia's raw bytes. */
         RAW
     }
 }

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.RequestCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +34,7 @@ public record ObservationCheck(int signatures, List<String> violations) {
                 continue;
             }
             verify(seen, violations);
-            if (seen.get("kind").asText().equals("extension")) {
+            if (List.of("extension", "raw").contains(seen.get("kind").asText())) {
                 continue;
             }
             signatures++;
@@ -52,9 +55,20 @@ public record ObservationCheck(int signatures, List<String> violations) {
 
     private static void verify(JsonNode seen, List<String> violations) {
         ConsensusPublicKey key = ConsensusPublicKey.ofHex(seen.get("public_key").asText());
-        if (!SignatureVerifier.of(key).verifies(bytes(seen, "sign_bytes"), bytes(seen, "signature"))) {
+        if (!SignatureVerifier.of(key).verifies(signBytes(seen), bytes(seen, "signature"))) {
             violations.add("does not verify: " + position(seen));
         }
+    }
+
+    /** For raw bytes the file has the request, whose kind says which network makes the sign bytes. */
+    private static ByteString signBytes(JsonNode seen) {
+        ByteString bytes = bytes(seen, "sign_bytes");
+        if (!seen.get("kind").asText().equals("raw")) {
+            return bytes;
+        }
+        return RequestCodec.celestia(new PrivvalRequest.RawBytes(bytes))
+                .map(request -> Network.of(request).signBytes(request))
+                .orElse(bytes);
     }
 
     private static ByteString bytes(JsonNode seen, String field) {

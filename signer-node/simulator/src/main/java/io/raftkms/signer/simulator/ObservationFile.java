@@ -26,9 +26,11 @@ import java.util.Locale;
  * step        number: 1 proposal, 2 prevote, 3 precommit; of an extension that of its precommit, 3. Raw bytes have
  *             height, round and step 0
  * sign_bytes  lower-case hex: the requested bytes; in "signature" the signed bytes, which for a vote contain the returned
- *             timestamp; for raw bytes always the body of the request, without the text that is signed before it
+ *             timestamp; for raw bytes always the body of the request, without the text that is signed before it;
+ *             the further requests of other forks are written in the same layout: chain id, bytes, kind
  * signature   lower-case hex, "" without one
- * public_key  lower-case hex: the key that the signer gave when the node started
+ * public_key  lower-case hex: the key that the signer gave when the node started; "secp256k1eth:" is before a
+ *             key of that type
  * begin       number: when the request was first sent, nanoseconds since the Unix epoch
  * end         number: when this was known; in "request" equal to begin
  * </pre>
@@ -69,7 +71,7 @@ public final class ObservationFile implements Observer, AutoCloseable {
         node.put("step", seen.at().step().number());
         node.put("sign_bytes", hex.formatHex(seen.signBytes().toByteArray()));
         node.put("signature", hex.formatHex(seen.signature().toByteArray()));
-        node.put("public_key", hex.formatHex(seen.publicKey().toByteArray()));
+        node.put("public_key", seen.publicKey().hex());
         node.put("begin", seen.beginNanos());
         node.put("end", seen.endNanos());
         return node.toString();

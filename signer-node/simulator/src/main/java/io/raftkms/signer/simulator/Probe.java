@@ -103,7 +103,7 @@ final class Probe {
         return new Vote(step.messageType(), height, round, block, time, extension);
     }
 
-    PrivvalRequest request(Vote vote) {
+    PrivvalRequest.Sign request(Vote vote) {
         return new PrivvalRequest.SignVote(node().chainId(), vote, node().skipsExtensions());
     }
 
@@ -143,7 +143,10 @@ final class Probe {
      * answers a ping afterwards.
      */
     void refused(PrivvalRequest request) throws Exception {
-        SigningOutcome outcome = node().sign(request, TRIES);
+        refused(node().sign(request, TRIES));
+    }
+
+    void refused(SigningOutcome outcome) throws CheckFailedException {
         if (outcome instanceof SigningOutcome.Lost) {
             checkPromise(false, "not refused in words, but " + text(outcome));
             return;

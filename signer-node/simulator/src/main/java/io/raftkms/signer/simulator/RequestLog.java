@@ -3,7 +3,7 @@ package io.raftkms.signer.simulator;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Sha256;
-import io.raftkms.protocol.SignatureVerifier;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestCodec;
@@ -20,9 +20,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.bouncycastle.asn1.x9.X9ECParameters;
 import org.bouncycastle.crypto.CipherParameters;
 import org.bouncycastle.crypto.Signer;
 import org.bouncycastle.crypto.bls.BLS12_381G1;
+import org.bouncycastle.crypto.digests.KeccakDigest;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 import org.bouncycastle.crypto.params.BLSParameters;
 import org.bouncycastle.crypto.params.BLSPublicKeyParameters;
@@ -33,6 +36,8 @@ import org.bouncycastle.crypto.params.MLDSAPublicKeyParameters;
 import org.bouncycastle.crypto.signers.BLSSigner;
 import org.bouncycastle.crypto.signers.ECDSASigner;
 import org.bouncycastle.crypto.signers.MLDSASigner;
+import org.bouncycastle.math.ec.ECAlgorithms;
+import org.bouncycastle.math.ec.ECPoint;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** Records each request and its result, and verifies signatures as a node does. */
@@ -49,7 +54,7 @@ final class RequestLog {
 
     /** Records that a request is about to be sent. */
     Entry requested(PrivvalRequest request, ConsensusPublicKey key) {
-        Entry entry = new Entry(AskedBytes.of(request), key, nowNanos());
+        Entry entry = new Entry(AskedBytes.of(settings.network(), request), key, nowNanos());
         entry.note(ObservedEvent.REQUEST, "");
         return entry;
     }
@@ -80,9 +85,15 @@ final class RequestLog {
                             signature,
                             Observation.Kind.EXTENSION,
                             connection));
+            Optional<ByteString> second = full.secondExtensionSignature();
+            second.ifPresent(signature -> noteSignature(
+                    asked.secondExtension().orElse(ByteString.EMPTY), signature, Observation.Kind.EXTENSION, connection));
             PrivvalReply.SignedVote vote = full.readBy(settings.dialect());
             Optional<String> fault = fault(asked.signBytes(vote.timestamp()), vote.signature())
-                    .or(() -> extensionFault(vote.extensionSignature()));
+                    .or(() -> settings.wantsExtensions()
+                            ? extensionFault("extension", asked.extension(), vote.extensionSignature())
+                            : Optional.empty())
+                    .or(() -> extensionFault("second extension", asked.secondExtension(), second));
             return fault.isPresent()
                     ? new SigningOutcome.Invalid(fault.get(), connection, took())
                     : new SigningOutcome.Signed(
@@ -96,8 +107,7 @@ final class RequestLog {
 
         SigningOutcome rawBytesSigned(ByteString signature, String connection) {
             PrivvalRequest.SignRawBytes raw = (PrivvalRequest.SignRawBytes) asked.request();
-            ByteString bytes = SignBytes.celestiaRawBytes(raw.chainId(), raw.rawBytes(), raw.uniqueId());
-            return signed(bytes, signature, Instant.EPOCH, connection);
+            return signed(settings.network().signBytes(raw), signature, Instant.EPOCH, connection);
         }
 
         private SigningOutcome signed(ByteString bytes, ByteString signature, Instant timestamp, String connection) {
@@ -128,18 +138,13 @@ final class RequestLog {
             return Optional.of("invalid " + what + " signature");
         }
 
-        private Optional<String> extensionFault(Optional<ByteString> signature) {
-            if (!settings.wantsExtensions()) {
-                return Optional.empty();
+        private Optional<String> extensionFault(String what, Optional<ByteString> due, Optional<ByteString> signature) {
+            if (due.isPresent() != signature.isPresent()) {
+                return Optional.of((signature.isPresent() ? "unexpected " : "missing ") + what + " signature");
             }
-            if (asked.extension().isPresent() != signature.isPresent()) {
-                return Optional.of(
-                        signature.isPresent() ? "unexpected extension signature" : "missing extension signature");
-            }
-            return signature.isEmpty()
-                            || Signatures.verifies(key, asked.extension().get(), signature.get())
+            return signature.isEmpty() || Signatures.verifies(key, due.get(), signature.get())
                     ? Optional.empty()
-                    : Optional.of("invalid extension signature");
+                    : Optional.of("invalid " + what + " signature");
         }
 
         private Duration took() {
@@ -148,9 +153,8 @@ final class RequestLog {
 
         private void note(ObservedEvent event, String connection) {
             observe(event, asked.kind(), asked.signBytes(), ByteString.EMPTY, connection);
-            asked.extension()
-                    .ifPresent(
-                            bytes -> observe(event, Observation.Kind.EXTENSION, bytes, ByteString.EMPTY, connection));
+            Stream.concat(asked.extension().stream(), asked.secondExtension().stream())
+                    .forEach(bytes -> observe(event, Observation.Kind.EXTENSION, bytes, ByteString.EMPTY, connection));
         }
 
         private void noteSignature(ByteString bytes, ByteString signature, Observation.Kind kind, String connection) {
@@ -169,7 +173,7 @@ final class RequestLog {
                     asked.at(),
                     bytes,
                     signature,
-                    key.bytes(),
+                    key,
                     beginEpochNanos,
                     end));
         }
@@ -184,18 +188,20 @@ final class RequestLog {
      *     extensions
      */
     record AskedBytes(
+            Network network,
             PrivvalRequest request,
             Observation.Kind kind,
             String chainId,
             HeightRoundStep at,
             Optional<ByteString> extension) {
 
-        static AskedBytes of(PrivvalRequest request) {
+        static AskedBytes of(Network network, PrivvalRequest request) {
             if (request instanceof PrivvalRequest.SignVote asked) {
-                return ofVote(asked);
+                return ofVote(network, asked);
             }
             if (request instanceof PrivvalRequest.SignProposal asked) {
                 return new AskedBytes(
+                        network,
                         request,
                         Observation.Kind.PROPOSAL,
                         asked.chainId(),
@@ -204,16 +210,17 @@ final class RequestLog {
             }
             if (request instanceof PrivvalRequest.SignRawBytes asked) {
                 return new AskedBytes(
-                        asked, Observation.Kind.RAW, asked.chainId(), HeightRoundStep.ZERO, Optional.empty());
+                        network, asked, Observation.Kind.RAW, asked.chainId(), HeightRoundStep.ZERO, Optional.empty());
             }
             throw new IllegalArgumentException("no signing request: " + request);
         }
 
-        private static AskedBytes ofVote(PrivvalRequest.SignVote asked) {
+        private static AskedBytes ofVote(Network network, PrivvalRequest.SignVote asked) {
             Vote vote = asked.vote();
             boolean precommit = vote.messageType() == Step.PRECOMMIT.messageType();
             boolean extended = precommit && !vote.blockId().isNil() && !asked.skipExtensionSigning();
             return new AskedBytes(
+                    network,
                     asked,
                     Observation.Kind.VOTE,
                     asked.chainId(),
@@ -230,8 +237,15 @@ final class RequestLog {
                 return RequestCodec.body(asked);
             }
             return request instanceof PrivvalRequest.SignVote asked
-                    ? SignBytes.vote(chainId, asked.vote())
-                    : SignBytes.proposal(chainId, ((PrivvalRequest.SignProposal) request).proposal());
+                    ? network.signBytes(asked)
+                    : network.signBytes((PrivvalRequest.SignProposal) request);
+        }
+
+        /** The sign bytes of the second extension, where a fork has one. */
+        Optional<ByteString> secondExtension() {
+            return request instanceof PrivvalRequest.SignVote asked
+                    ? network.secondExtension(asked).map(network::signBytes)
+                    : Optional.empty();
         }
 
         /**
@@ -239,19 +253,9 @@ final class RequestLog {
          * it keeps its own.
          */
         ByteString signBytes(Instant returned) {
-            if (!(request instanceof PrivvalRequest.SignVote asked)) {
-                return signBytes();
-            }
-            Vote vote = asked.vote();
-            return SignBytes.vote(
-                    chainId,
-                    new Vote(
-                            vote.messageType(),
-                            vote.height(),
-                            vote.round(),
-                            vote.blockId(),
-                            returned,
-                            vote.extension()));
+            return request instanceof PrivvalRequest.SignVote asked
+                    ? network.signBytes(asked.withTimestamp(returned))
+                    : signBytes();
         }
 
         /**
@@ -284,7 +288,7 @@ final class RequestLog {
                 case SECP256K1 ->
                     signature.size() == SIGNATURE_BYTES && secp256k1(key.bytes(), Sha256.of(message), signature);
                 case SECP256K1_ETH, SECP256K1_ETH_UNCOMPRESSED ->
-                    SignatureVerifier.of(key).verifies(bytes, signature);
+                    signature.size() == SIGNATURE_BYTES + 1 && recoverable(key.bytes(), keccak256(message), signature);
                 case BLS12_381 -> verifies(new BLSSigner(), blsKey(key.bytes()), message, signature);
                 case ML_DSA_65 ->
                     verifies(
@@ -313,13 +317,40 @@ final class RequestLog {
         /** A node accepts only an s in the lower half of the group, so that nobody can alter a signature. */
         private static boolean secp256k1(ByteString key, byte[] digest, ByteString signature) {
             ECDomainParameters group = new ECDomainParameters(CustomNamedCurves.getByName("secp256k1"));
-            BigInteger r = new BigInteger(
-                    1, signature.substring(0, SIGNATURE_BYTES / 2).toByteArray());
-            BigInteger s =
-                    new BigInteger(1, signature.substring(SIGNATURE_BYTES / 2).toByteArray());
+            BigInteger r = half(signature, 0);
+            BigInteger s = half(signature, 1);
             ECDSASigner verifier = new ECDSASigner();
             verifier.init(false, new ECPublicKeyParameters(group.getCurve().decodePoint(key.toByteArray()), group));
             return s.shiftLeft(1).compareTo(group.getN()) < 0 && verifier.verifySignature(digest, r, s);
+        }
+
+        /** Ethereum's form: the last byte says whether the point that the nonce made has an odd y. */
+        private static boolean recoverable(ByteString key, byte[] digest, ByteString signature) {
+            if (!secp256k1(key, digest, signature)) {
+                return false;
+            }
+            X9ECParameters group = CustomNamedCurves.getByName("secp256k1");
+            BigInteger inverse = half(signature, 1).modInverse(group.getN());
+            ECPoint ofNonce = ECAlgorithms.sumOfTwoMultiplies(
+                    group.getG(),
+                    new BigInteger(1, digest).multiply(inverse).mod(group.getN()),
+                    group.getCurve().decodePoint(key.toByteArray()),
+                    half(signature, 0).multiply(inverse).mod(group.getN()));
+            boolean odd = ofNonce.normalize().getAffineYCoord().testBitZero();
+            return signature.byteAt(SIGNATURE_BYTES) == (odd ? 1 : 0);
+        }
+
+        private static BigInteger half(ByteString signature, int index) {
+            int size = SIGNATURE_BYTES / 2;
+            return new BigInteger(1, signature.toByteArray(), index * size, size);
+        }
+
+        private static byte[] keccak256(byte[] message) {
+            KeccakDigest keccak = new KeccakDigest(256);
+            byte[] digest = new byte[keccak.getDigestSize()];
+            keccak.update(message, 0, message.length);
+            keccak.doFinal(digest, 0);
+            return digest;
         }
     }
 }

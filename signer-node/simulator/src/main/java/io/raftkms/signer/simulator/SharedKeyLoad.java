@@ -199,7 +199,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
         together.await();
         List<Answered> answers = new ArrayList<>();
         for (PrivvalRequest request : share) {
-            answers.add(new Answered(AskedBytes.of(request).at(), node.sign(request)));
+            answers.add(new Answered(AskedBytes.of(node.network(), request).at(), node.sign(request)));
         }
         return answers;
     }

@@ -1,8 +1,8 @@
 package io.raftkms.signer.simulator;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.PrivvalRequest;
-import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.simulator.NodeConnection.Wire;
 import io.raftkms.signer.simulator.NodeSettings.NodeTimings;
@@ -121,7 +121,7 @@ final class SignerEndpoint implements Closeable {
     }
 
     Reply exchange(PrivvalRequest request) throws IOException {
-        return exchange(Delimited.frame(RequestCodec.encode(request)));
+        return exchange(Delimited.frame(settings.network().node().encode(request, ByteString.EMPTY)));
     }
 
     /** Sends a message with its length prefix, and reads the reply. */

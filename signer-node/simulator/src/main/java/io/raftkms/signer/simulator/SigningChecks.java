@@ -11,6 +11,7 @@ import static io.raftkms.signer.simulator.Probe.requireSame;
 import static io.raftkms.signer.simulator.Probe.withLaterTimestamp;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.network.SimulatedNode;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -126,7 +127,11 @@ final class SigningChecks {
 
     private static void laterVote(Probe probe) throws Exception {
         long height = probe.height();
+        SimulatedNode node = probe.node().network().node();
         for (Vote vote : List.of(prevote(height, 0, BLOCK_A), precommit(height, 0, BLOCK_A))) {
+            if (node.asks(probe.request(vote)).equals(node.asks(probe.request(withLaterTimestamp(vote))))) {
+                throw new CheckSkippedException("the network's votes have no time");
+            }
             SigningOutcome.Signed first = probe.signed(vote);
             requireSame(first, probe.signed(withLaterTimestamp(vote)));
         }
@@ -228,6 +233,9 @@ final class SigningChecks {
 
     /** In the layout of CometBFT v1, then in Celestia's. No signer signs these, even if it may sign Celestia's bytes. */
     private static void rawBytes(Probe probe) throws Exception {
+        if (!probe.node().extras(probe.nextHeight()).isEmpty()) {
+            throw new CheckSkippedException("the network has its own requests in their place");
+        }
         error(probe, new PrivvalRequest.RawBytes(ByteString.copyFrom(new byte[] {0x0a, 0x01, 0x41})));
         ByteString message = ByteString.copyFrom(new byte[] {0x02, 0x08, 0x01});
         String chain = probe.node().chainId();

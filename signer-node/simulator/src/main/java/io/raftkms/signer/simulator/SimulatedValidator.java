@@ -3,12 +3,11 @@ package io.raftkms.signer.simulator;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Delimited;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
-import io.raftkms.protocol.privval.ReplyCodec;
-import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.privval.UndecodableMessageException;
 import io.raftkms.protocol.secretconnection.EphemeralKey;
 import io.raftkms.protocol.secretconnection.IdentityKey;
@@ -23,6 +22,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -30,6 +30,9 @@ import java.util.function.Supplier;
 /**
  * A validator node as its remote signer sees it. It listens, admits one signer at a time, requests signatures with
  * CometBFT's retries, verifies them, and records requests and answers. It makes no blocks; {@link ChainDriver} does.
+ *
+ * <p>On a fork, its {@link Network} says how requests are written, which further ones there are, and which replies the
+ * node rejects.
  *
  * <p>Requests follow one another, as in a node's consensus routine; calls block. Every start creates a new identity.
  */
@@ -136,6 +139,10 @@ public final class SimulatedValidator implements AutoCloseable {
         return settings.dialect();
     }
 
+    public Network network() {
+        return settings.network();
+    }
+
     /** Whether it expects an extension signature with every precommit for a block. */
     public boolean wantsExtensions() {
         return settings.wantsExtensions();
@@ -166,7 +173,7 @@ public final class SimulatedValidator implements AutoCloseable {
     boolean signerAnswers(int tries) throws InterruptedException {
         try {
             PrivvalRequest request = new PrivvalRequest.PubKey(settings.chainId());
-            publicKey = ask(Delimited.frame(RequestCodec.encode(request)), tries, this::publicKey);
+            publicKey = ask(message(request), tries, reply -> publicKey(request, reply));
             return true;
         } catch (RemoteSignerErrorException refused) {
             return true;
@@ -177,11 +184,12 @@ public final class SimulatedValidator implements AutoCloseable {
 
     /** Asks once for the public key of any chain. */
     public ConsensusPublicKey askPublicKey(String chainId) throws IOException {
-        return publicKey(endpoint.exchange(new PrivvalRequest.PubKey(chainId)));
+        PrivvalRequest request = new PrivvalRequest.PubKey(chainId);
+        return publicKey(request, endpoint.exchange(request));
     }
 
-    private ConsensusPublicKey publicKey(Reply reply) throws IOException {
-        return reply.as(PrivvalReply.PubKey.class)
+    private ConsensusPublicKey publicKey(PrivvalRequest request, Reply reply) throws IOException {
+        return read(request, reply, PrivvalReply.PubKey.class)
                 .readBy(settings.dialect())
                 .orElseThrow(() -> new BadReplyException("encoding: unsupported key"));
     }
@@ -189,7 +197,7 @@ public final class SimulatedValidator implements AutoCloseable {
     /** Sends one ping; returns whether a pong came back. */
     public boolean ping() {
         try {
-            return endpoint.exchange(new PrivvalRequest.Ping()).decode() instanceof PrivvalReply.Pong;
+            return ask(new PrivvalRequest.Ping()) instanceof PrivvalReply.Pong;
         } catch (IOException failed) {
             return false;
         }
@@ -212,19 +220,27 @@ public final class SimulatedValidator implements AutoCloseable {
         return sign(new PrivvalRequest.SignRawBytes(settings.chainId(), rawBytes, uniqueId));
     }
 
+    /** What a proposer on this network asks for before its proposal; nothing on upstream CometBFT. */
+    List<PrivvalRequest.SignRawBytes> extras(long height) {
+        return network().node().extras(chainId(), height);
+    }
+
     /** Asks for a signature, with a node's usual number of tries. */
     public SigningOutcome sign(PrivvalRequest request) throws InterruptedException {
         return sign(request, settings.timings().attempts());
     }
 
-    /** Asks for a signature, with up to this many tries. */
+    /** Asks for a signature, with up to this many tries. A vote or proposal gets the form that it has on the network. */
     SigningOutcome sign(PrivvalRequest request, int tries) throws InterruptedException {
+        return signUnchanged(
+                request instanceof PrivvalRequest.Sign sign ? network().node().asks(sign) : request, tries);
+    }
+
+    /** Asks for a signature with exactly this request, even if no node of the network would. */
+    SigningOutcome signUnchanged(PrivvalRequest request, int tries) throws InterruptedException {
         RequestLog.Entry entry = log.requested(request, publicKey);
         try {
-            return ask(
-                    Delimited.frame(RequestCodec.encode(request, address(publicKey))),
-                    tries,
-                    reply -> answer(request, entry, reply));
+            return ask(message(request), tries, reply -> answer(request, entry, reply));
         } catch (RemoteSignerErrorException refused) {
             return entry.refused(refused);
         } catch (IOException failed) {
@@ -232,14 +248,14 @@ public final class SimulatedValidator implements AutoCloseable {
         }
     }
 
-    private static SigningOutcome answer(PrivvalRequest request, RequestLog.Entry entry, Reply reply)
+    private SigningOutcome answer(PrivvalRequest request, RequestLog.Entry entry, Reply reply)
             throws IOException {
         if (request instanceof PrivvalRequest.SignRawBytes) {
-            return entry.rawBytesSigned(reply.as(PrivvalReply.RawBytes.class).signature(), reply.connection());
+            return entry.rawBytesSigned(read(request, reply, PrivvalReply.RawBytes.class).signature(), reply.connection());
         }
         return request instanceof PrivvalRequest.SignProposal
-                ? entry.proposalSigned(reply.as(PrivvalReply.SignedProposal.class), reply.connection())
-                : entry.voteSigned(reply.as(PrivvalReply.SignedVote.class), reply.connection());
+                ? entry.proposalSigned(read(request, reply, PrivvalReply.SignedProposal.class), reply.connection())
+                : entry.voteSigned(read(request, reply, PrivvalReply.SignedVote.class), reply.connection());
     }
 
     /**
@@ -267,14 +283,45 @@ public final class SimulatedValidator implements AutoCloseable {
         throw last;
     }
 
+    /** A request with its length prefix. */
+    private byte[] message(PrivvalRequest request) {
+        return Delimited.frame(network().node().encode(request, validatorAddress()));
+    }
+
+    private PrivvalReply decode(PrivvalRequest request, Reply reply) throws BadReplyException {
+        try {
+            return network().node().decode(request, validatorAddress(), reply.body());
+        } catch (UndecodableMessageException unreadable) {
+            throw new BadReplyException("unreadable response: " + unreadable.getMessage(), unreadable);
+        }
+    }
+
+    /**
+     * Reads a reply as a node does that expects this answer.
+     *
+     * @throws RemoteSignerErrorException if it is a refusal
+     */
+    private <T extends PrivvalReply> T read(PrivvalRequest request, Reply reply, Class<T> expected)
+            throws RemoteSignerErrorException, BadReplyException {
+        PrivvalReply decoded = decode(request, reply);
+        if (decoded instanceof PrivvalReply.Error error) {
+            throw new RemoteSignerErrorException(error.description(), reply.connection());
+        }
+        if (!expected.isInstance(decoded)) {
+            throw new BadReplyException("unexpected response");
+        }
+        return expected.cast(decoded);
+    }
+
     /** The validator address in votes, which depends on the key. */
-    private static ByteString address(ConsensusPublicKey key) {
+    private ByteString validatorAddress() {
+        ConsensusPublicKey key = publicKey;
         return key == null ? ByteString.EMPTY : ConsensusAddress.of(key).bytes();
     }
 
     /** Sends any request once, and reads any reply. */
     public PrivvalReply ask(PrivvalRequest request) throws IOException {
-        return endpoint.exchange(request).decode();
+        return decode(request, endpoint.exchange(message(request)));
     }
 
     /** Sends any bytes unchanged; returns whether the signer closes the connection within the time. */
@@ -375,31 +422,7 @@ public final class SimulatedValidator implements AutoCloseable {
      * @param connection label of the connection that brought it
      */
     @SuppressWarnings("ArrayRecordComponent") // never compared
-    public record Reply(byte[] body, String connection) {
-        private PrivvalReply decode() throws BadReplyException {
-            try {
-                return ReplyCodec.decode(body);
-            } catch (UndecodableMessageException unreadable) {
-                throw new BadReplyException("unreadable response: " + unreadable.getMessage(), unreadable);
-            }
-        }
-
-        /**
-         * Reads the body as a node does that expects this answer.
-         *
-         * @throws RemoteSignerErrorException if it is a refusal
-         */
-        private <T extends PrivvalReply> T as(Class<T> expected) throws RemoteSignerErrorException, BadReplyException {
-            PrivvalReply decoded = decode();
-            if (decoded instanceof PrivvalReply.Error error) {
-                throw new RemoteSignerErrorException(error.description(), connection);
-            }
-            if (!expected.isInstance(decoded)) {
-                throw new BadReplyException("unexpected response");
-            }
-            return expected.cast(decoded);
-        }
-    }
+    public record Reply(byte[] body, String connection) {}
 
     /** The result of a vote or proposal for the node that asked. */
     public sealed interface SigningOutcome {

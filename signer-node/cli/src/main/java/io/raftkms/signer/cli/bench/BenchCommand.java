@@ -2,6 +2,7 @@ package io.raftkms.signer.cli.bench;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.bench.DemoCommand.LocalHomes;
 import io.raftkms.signer.cli.bench.NodeCommand.NodeOption;
 import io.raftkms.signer.cli.bench.NodeCommand.ObservationOutput;
@@ -112,7 +113,7 @@ public final class BenchCommand extends NodeCommand {
             names = "--raw-bytes",
             paramLabel = "BYTES",
             description = "Instead of votes, request signatures over --heights compact blocks of this size, as nodes of"
-                    + " Celestia do. The members need raw_bytes = true.")
+                    + " Celestia do. The members need network = \"celestia\".")
     private int rawBytes;
 
     @Option(
@@ -180,6 +181,7 @@ public final class BenchCommand extends NodeCommand {
             return runSites(roundTrip == null ? 0 : roundTrip);
         }
         requireNode();
+        node.requireValid();
         checkNumbers();
         try (ObservationOutput observer = new ObservationOutput(environment.path(observe))) {
             return validators == 1 && !conflicts ? runOne(observer) : runSeveral(observer);
@@ -220,6 +222,9 @@ public final class BenchCommand extends NodeCommand {
                         || validators == 1 && !conflicts && extensions == 0 && phasesOf.isEmpty() && firstHeight == 1,
                 "--raw-bytes goes with one validator, and without --first-height, --extensions, --conflicts and"
                         + " --phases-of");
+        require(
+                rawBytes == 0 || List.of(Network.stock(), Network.ofRawBytes()).contains(node.network()),
+                "--raw-bytes asks as nodes of " + Network.ofRawBytes().title() + " do: leave --network out");
     }
 
     private int runOne(Observer observer) throws IOException, InterruptedException {
@@ -286,8 +291,7 @@ public final class BenchCommand extends NodeCommand {
     }
 
     private NodeSettings settings(String name, String address) {
-        return NodeSettings.defaults(name, listenAddress("--listen", address), chainId)
-                .withDialect(node.dialect())
+        return node.apply(NodeSettings.defaults(name, listenAddress("--listen", address), chainId))
                 .withGeneration(oldAccept ? AcceptGeneration.ONE_PER_TRIGGER : AcceptGeneration.REARMING);
     }
 
@@ -307,6 +311,9 @@ public final class BenchCommand extends NodeCommand {
                 listen == null && chainId == null,
                 (roundTrip == null ? "--threshold" : "--round-trip")
                         + " runs a cluster of its own: leave out --listen and --chain-id");
+        require(
+                node.network().equals(Network.stock()),
+                (roundTrip == null ? "--threshold" : "--round-trip") + " runs a cluster of its own: leave out --network");
         require(threshold == null || threshold == 2, "--threshold is 2: the run begins with two of its three members");
         Optional<String> obstacle = SiteNetwork.obstacle();
         if (obstacle.isEmpty() && !SiteNetwork.isInNewNamespace()) {

@@ -19,7 +19,6 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,6 +106,7 @@ public final class ConformanceCommand extends NodeCommand {
         require(listen.stream().distinct().count() == listen.size(), "every --listen is another address");
         require(firstHeight >= 1, "--first-height is 1 or more");
         require(parkedSeconds >= 1 && parkedSeconds <= MOST_PARKED, "--parked is 1 to " + MOST_PARKED);
+        node.requireValid();
         if (extensions) {
             node.requireExtensions();
         }
@@ -114,9 +114,8 @@ public final class ConformanceCommand extends NodeCommand {
         List<SimulatedValidator> nodes = new ArrayList<>();
         try (ObservationOutput observer = new ObservationOutput(environment.path(observe))) {
             for (String address : listen) {
-                NodeSettings settings = NodeSettings.defaults(
-                                "node" + (nodes.size() + 1), listenAddress("--listen", address), chainId)
-                        .withDialect(node.dialect())
+                NodeSettings settings = node.apply(NodeSettings.defaults(
+                                "node" + (nodes.size() + 1), listenAddress("--listen", address), chainId))
                         .withExtensions(extensions)
                         .withTimings(NodeTimings.defaults().withAttempts(TRIES));
                 nodes.add(new SimulatedValidator(settings, observer, environment.random(), environment.clock()));
@@ -141,7 +140,7 @@ public final class ConformanceCommand extends NodeCommand {
         Limits standard = Limits.standard();
         Limits limits = new Limits(standard.recovery(), Duration.ofSeconds(parkedSeconds), standard.restarts());
         ConformanceList list = new ConformanceList(nodes, limits, firstHeight);
-        int checks = ConformanceList.names().size();
+        int checks = ConformanceList.names(node.network()).size();
         AtomicInteger done = new AtomicInteger();
         List<Result> results = list.run(
                 one -> say(done.incrementAndGet() + " of " + checks + ": " + word(one.verdict()) + ": " + one.name()));
@@ -151,9 +150,10 @@ public final class ConformanceCommand extends NodeCommand {
                 "raftkms-conformance/1",
                 chainId,
                 node.dialect().toString(),
+                node.network().name(),
                 nodes.get(0).wantsExtensions(),
                 listen,
-                HexFormat.of().formatHex(publicKey),
+                nodes.get(0).publicKey().hex(),
                 firstHeight,
                 list.heights(),
                 raftkms,
@@ -185,9 +185,10 @@ public final class ConformanceCommand extends NodeCommand {
      *
      * @param schema always {@code raftkms-conformance/1}
      * @param node version of the simulated validator nodes, as {@code v0.38}
+     * @param network that the nodes belong to, as {@code cometbft}
      * @param extensions whether the nodes asked for vote extensions
      * @param listen where the nodes listened
-     * @param publicKey of the signer, lower-case hex
+     * @param publicKey of the signer, lower-case hex; {@code secp256k1eth:} is before a key of that type
      * @param firstHeight the first height that the checks used up
      * @param heights how many heights they used up
      * @param raftkms whether the verdict also depends on what only raftkms promises, beyond what every signer must do
@@ -197,6 +198,7 @@ public final class ConformanceCommand extends NodeCommand {
             String schema,
             String chainId,
             String node,
+            String network,
             boolean extensions,
             List<String> listen,
             String publicKey,

@@ -2,12 +2,14 @@ package io.raftkms.signer.cli.bench;
 
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.config.SocketPath;
 import io.raftkms.signer.signing.link.ValidatorAddress;
+import io.raftkms.signer.simulator.NodeSettings;
 import io.raftkms.signer.simulator.Observation;
 import io.raftkms.signer.simulator.ObservationFile;
 import io.raftkms.signer.simulator.Observer;
@@ -85,7 +87,7 @@ public abstract class NodeCommand extends BaseCommand {
         say("waiting for a signer on " + address);
     }
 
-    /** {@code --node}. */
+    /** {@code --node} and {@code --network}. */
     static final class NodeOption {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec command;
@@ -94,18 +96,49 @@ public abstract class NodeCommand extends BaseCommand {
                 names = "--node",
                 paramLabel = "VERSION",
                 description = "Behave like nodes of this release line: v0.34, v0.38, v0.40 or v1; v0.38 unless given.")
-        private String node = Dialect.V0_38.toString();
+        private String node;
+
+        @Option(
+                names = "--network",
+                paramLabel = "NAME",
+                description = "Behave like nodes of this network, named as in the setting network; upstream CometBFT"
+                        + " unless given.")
+        private String network = Network.stock().name();
+
+        /** Makes the settings those of the chosen kind of node. */
+        NodeSettings apply(NodeSettings settings) {
+            return settings.withNetwork(network()).withDialect(dialect());
+        }
+
+        Network network() {
+            List<String> known = Network.all().stream().map(Network::name).toList();
+            return Network.named(network)
+                    .orElseThrow(() -> new ParameterException(
+                            command.commandLine(),
+                            "--network is one of " + String.join(", ", known) + ", not " + network));
+        }
+
+        /** Fails if the options name no kind of node, or two. */
+        void requireValid() {
+            if (!network().equals(Network.stock()) && node != null) {
+                throw new ParameterException(
+                        command.commandLine(), "--network " + network + " sets the release line: leave --node out");
+            }
+        }
 
         /** Fails if these nodes know no vote extensions. */
         void requireExtensions() {
             if (!dialect().readsExtensionSignatures()) {
                 throw new ParameterException(
-                        command.commandLine(), "nodes of " + node + " know no vote extensions: leave --extensions out");
+                        command.commandLine(), "nodes of " + (node == null ? network().title() : node) + " know no vote extensions: leave --extensions out");
             }
         }
 
         /** How these nodes read replies. */
         Dialect dialect() {
+            if (node == null) {
+                return network().node().dialect();
+            }
             List<String> known =
                     Stream.of(Dialect.values()).map(Dialect::toString).toList();
             if (!known.contains(node)) {

@@ -1,5 +1,8 @@
 package io.raftkms.signer.cli.bench;
 
+import io.raftkms.consensus.message.ExitCode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -75,6 +78,21 @@ class ConformanceCommandTest {
         assertThat(run("conformance", addresses(1))).isEqualTo(22);
         assertThat(err.toString())
                 .contains("RK-2781", "there is no terminal to ask on, and --throw-away-key was not given");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            conformance | --network solana                   | --network is one of cometbft, celestia,
+            conformance | --network polygon --node v0.38     | --network polygon sets the release line: leave --node out
+            conformance | --network greenfield --extensions  | nodes of Greenfield know no vote extensions
+            bench       | --network solana                   | --network is one of cometbft, celestia,
+            bench       | --network berachain --raw-bytes 32 | --raw-bytes asks as nodes of Celestia do
+            """)
+    void optionsThatDoNotFitTheNetworkAreWrongUsage(String command, String options, String message) {
+        List<String> address = List.of("unix://" + directory.resolve("node.sock"));
+
+        assertThat(run(command, address, options.split(" ", -1))).isEqualTo(ExitCode.USAGE.code());
+        assertThat(err.toString()).contains(message);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.cli.bench.NodeCommand.ObservationOutput;
@@ -30,7 +31,7 @@ class ObservationOutputTest {
                 new HeightRoundStep(1, 0, Step.PREVOTE),
                 ByteString.EMPTY,
                 ByteString.EMPTY,
-                ByteString.EMPTY,
+                ConsensusPublicKey.ofHex("00".repeat(32)),
                 0,
                 0);
         try (ObservationOutput output = new ObservationOutput(FULL)) {
