@@ -7,6 +7,7 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.SoftsignFormat;
 import io.raftkms.signer.config.Section.Entry;
 import io.raftkms.signer.config.Section.Key;
+import io.raftkms.signer.config.Section.Place;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.config.ValueTypes.HttpAddress;
 import io.raftkms.signer.config.ValueTypes.ValueType;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -101,9 +103,12 @@ public sealed interface KeySettings {
      *
      * @param name the name by which a validator node chooses it
      * @param chainIds the chains on which it signs
-     * @param publicKey the public key that the device must have
+     * @param type how the key signs; a device knows only the curve, which several types share
+     * @param publicKey the public key that the device must have, of that type
      */
-    record KeyUse(String name, List<String> chainIds, Optional<ConsensusPublicKey> publicKey) {
+    record KeyUse(String name, List<String> chainIds, KeyType type, Optional<ConsensusPublicKey> publicKey) {
+        private static final String PUBLIC_KEY_FORM = "a public key in hexadecimal digits";
+
         static final Key<List<String>> CHAIN_IDS = Key.optional(
                 "chain_ids",
                 ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
@@ -117,35 +122,98 @@ public sealed interface KeySettings {
                 "`key` in `[[validator]]` chooses the key by this name.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",
-                ValueTypes.matching("64 hexadecimal digits", "[0-9A-Fa-f]{64}")
-                        .then(
-                                "64 hexadecimal digits",
-                                (text, place) -> Optional.of(ed25519(text)),
-                                ConsensusPublicKey::hex),
+                ValueTypes.matching(PUBLIC_KEY_FORM, "(\\w{1,40}:)?[0-9A-Fa-f]{2,4000}")
+                        .then(PUBLIC_KEY_FORM, KeyUse::publicKey, ConsensusPublicKey::hex),
                 "what is there at the start",
                 "The key that the device must have. With it, even the first start works while the device is away.");
+        static final Key<KeyType> ALGORITHM = algorithm(
+                type -> type == KeyType.ED25519 || type.onSecp256k1(),
+                "The [type of the key](keys.md#key-types). A device knows only the curve, which three types share.");
+        static final Key<KeyType> ONLY_ED25519 =
+                algorithm(type -> type == KeyType.ED25519, "The type of the key. This provider supports no other.");
 
         public KeyUse {
             chainIds = List.copyOf(chainIds);
         }
 
-        /**
-         * Reads all of them.
-         *
-         * @param derived the name of a key that has none of its own
-         */
-        static KeyUse read(Section section, String derived) {
-            return new KeyUse(section.read(NAME).orElse(derived), section.value(CHAIN_IDS), section.read(PUBLIC_KEY));
+        /** For a key of the public key's type, or for any Ed25519 key. */
+        public KeyUse(String name, List<String> chainIds, Optional<ConsensusPublicKey> publicKey) {
+            this(name, chainIds, publicKey.map(ConsensusPublicKey::type).orElse(KeyType.ED25519), publicKey);
         }
 
-        private static ConsensusPublicKey ed25519(String hex) {
-            byte[] bytes = HexFormat.of().parseHex(hex.toLowerCase(Locale.ROOT));
-            return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(bytes));
+        /** The key {@code algorithm}, named as in the configuration of cosmos/kms. */
+        private static Key<KeyType> algorithm(Predicate<KeyType> supported, String meaning) {
+            String names = Stream.of(KeyType.values())
+                    .filter(supported)
+                    .map(type -> ValueTypes.quoted(type.wireName()))
+                    .collect(Collectors.joining(" or "));
+            ValueType<KeyType> value = ValueTypes.text(40)
+                    .then(
+                            names.replace('"', '`'),
+                            (text, place) -> KeyType.named(text)
+                                    .filter(supported)
+                                    .or(() -> place.refuse(
+                                            MessageCode.CONFIGURATION_BAD_VALUE,
+                                            "this provider supports " + names + ", not " + ValueTypes.quoted(text)
+                                                    + KeyType.named(text)
+                                                            .map(KeyUse::otherPlaces)
+                                                            .orElse(""))),
+                            type -> ValueTypes.quoted(type.wireName()));
+            return Key.optional("algorithm", value, KeyType.ED25519, meaning);
+        }
+
+        private static String otherPlaces(KeyType type) {
+            return "; keep such a key in a file"
+                    + (type.onSecp256k1() ? ", a PKCS#11 device, AWS KMS or Google Cloud KMS" : "");
+        }
+
+        private static Optional<ConsensusPublicKey> publicKey(String text, Place place) {
+            try {
+                return Optional.of(ConsensusPublicKey.ofHex(text));
+            } catch (IllegalArgumentException e) {
+                return place.refuse(
+                        MessageCode.CONFIGURATION_BAD_VALUE,
+                        ValueTypes.quoted(ConsensusPublicKey.brief(text)) + " is not " + PUBLIC_KEY_FORM
+                                + ": an Ed25519 key has 64 digits, and a key on secp256k1 has 66 or 130");
+            }
+        }
+
+        /** As {@link #read(Section, String, Key)}, for a provider of Ed25519 keys. */
+        static KeyUse read(Section section, String derived) {
+            return read(section, derived, ONLY_ED25519);
+        }
+
+        /**
+         * Reads all of them, and reports a public key of another type.
+         *
+         * @param derived the name of a key that has none of its own
+         * @param algorithm the one that the table has
+         */
+        static KeyUse read(Section section, String derived, Key<KeyType> algorithm) {
+            KeyType type = section.value(algorithm);
+            // Other tools print a secp256k1eth key without its type, and it then looks like a secp256k1 key.
+            Optional<ConsensusPublicKey> given = section.read(PUBLIC_KEY)
+                    .map(key -> key.type() == KeyType.SECP256K1 && type == KeyType.SECP256K1_ETH
+                            ? new ConsensusPublicKey(type, key.bytes())
+                            : key);
+            given.map(ConsensusPublicKey::type)
+                    .filter(other -> other != type)
+                    .ifPresent(other -> section.problem(
+                            PUBLIC_KEY, MessageCode.CONFIGURATION_CONFLICT, mismatch(other, type, algorithm)));
+            return new KeyUse(section.read(NAME).orElse(derived), section.value(CHAIN_IDS), type, given);
+        }
+
+        private static String mismatch(KeyType found, KeyType configured, Key<KeyType> algorithm) {
+            String fault = "has the form of the key type " + found;
+            return found == KeyType.ED25519 || (found.onSecp256k1() && algorithm.equals(ALGORITHM))
+                    ? fault + ", but algorithm is \"" + configured + "\"; set algorithm to the key type of the chain,"
+                            + " or correct the public key"
+                    : fault + ", which this provider does not support" + otherPlaces(found);
         }
 
         /** The same, with this name if it has none of its own. */
         KeyUse named(String derived) {
-            return name.isEmpty() ? new KeyUse(derived, chainIds, publicKey) : this;
+            return name.isEmpty() ? new KeyUse(derived, chainIds, type, publicKey) : this;
         }
     }
 
@@ -198,7 +266,7 @@ public sealed interface KeySettings {
                 "public_key",
                 KeyUse.PUBLIC_KEY.type(),
                 "that of the file",
-                "The public key, if it is an Ed25519 key. A start refuses a file with another one.");
+                "The public key, as `raftkms softsign show` prints it. A start refuses a file with another one.");
 
         static final Table TABLE = new Table(
                 "[[providers.softsign]]",
@@ -281,6 +349,10 @@ public sealed interface KeySettings {
             return use().chainIds();
         }
 
+        default KeyType type() {
+            return use().type();
+        }
+
         /** The public key that the device must have. Without it, whatever the device has at the start counts. */
         default Optional<ConsensusPublicKey> publicKey() {
             return use().publicKey();
@@ -349,6 +421,7 @@ public sealed interface KeySettings {
                 List.of(
                         KeyUse.CHAIN_IDS,
                         KeyUse.NAME,
+                        KeyUse.ONLY_ED25519,
                         KeyUse.PUBLIC_KEY,
                         ADDRESS,
                         MOUNT,
@@ -428,7 +501,7 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.pkcs11]]",
                 "A key in a device with a [PKCS#11](keys.md#pkcs11) module.",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.PUBLIC_KEY, MODULE, TOKEN, LABEL_OF_KEY, ID, PIN_FILE));
+                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, MODULE, TOKEN, LABEL_OF_KEY, ID, PIN_FILE));
 
         static Optional<KeySettings> read(Section section) {
             if (!section.has(LABEL_OF_KEY) && !section.has(ID)) {
@@ -443,7 +516,7 @@ public sealed interface KeySettings {
                         .flatMap(Optional::stream)
                         .collect(Collectors.joining("/", "pkcs11:", ""));
                 return new Pkcs11Settings(
-                        KeyUse.read(section, derived),
+                        KeyUse.read(section, derived, KeyUse.ALGORITHM),
                         section.value(MODULE),
                         section.value(TOKEN),
                         section.read(LABEL_OF_KEY),
@@ -465,7 +538,7 @@ public sealed interface KeySettings {
         static final Key<String> KEY = Key.required(
                 "key",
                 ValueTypes.matching("ARN, id or `alias/NAME`", "[A-Za-z0-9:/_-]{1,2048}"),
-                "The key; its spec is `ECC_NIST_EDWARDS25519`.");
+                "The key; its spec is `ECC_NIST_EDWARDS25519` or `ECC_SECG_P256K1`.");
         static final Key<String> REGION = Key.unset(
                 "region",
                 ValueTypes.matching("name of a region", "[a-z0-9-]{1,40}"),
@@ -477,7 +550,7 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.awskms]]",
                 "A key in [AWS KMS](keys.md#aws-kms).",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.PUBLIC_KEY, KEY, REGION, ENDPOINT));
+                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, KEY, REGION, ENDPOINT));
 
         static Optional<KeySettings> read(Section section) {
             HttpAddress.requireSafe(section, ENDPOINT, "somebody on the way could answer with another key");
@@ -485,7 +558,7 @@ public sealed interface KeySettings {
                 Optional<String> region = section.read(REGION);
                 String derived = "awskms:" + region.map(name -> name + "/").orElse("") + section.value(KEY);
                 return new AwsKmsSettings(
-                        KeyUse.read(section, derived), section.value(KEY), region, section.read(ENDPOINT));
+                        KeyUse.read(section, derived, KeyUse.ALGORITHM), section.value(KEY), region, section.read(ENDPOINT));
             });
         }
     }
@@ -506,7 +579,7 @@ public sealed interface KeySettings {
                 ValueTypes.matching(
                         FORM,
                         "projects/[^/\\s]+/locations/[^/\\s]+/keyRings/[^/\\s]+/cryptoKeys/[^/\\s]+/cryptoKeyVersions/[0-9]+"),
-                "Resource name of the key version; its algorithm is `EC_SIGN_ED25519`.");
+                "Resource name of the key version; its algorithm is `EC_SIGN_ED25519` or `EC_SIGN_SECP256K1_SHA256`.");
         static final Key<Path> CREDENTIALS = Key.unset(
                 "credentials_file",
                 ValueTypes.path(),
@@ -518,12 +591,12 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.gcpkms]]",
                 "A key in [Google Cloud KMS](keys.md#google-cloud-kms).",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.PUBLIC_KEY, KEY, CREDENTIALS, ENDPOINT));
+                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, KEY, CREDENTIALS, ENDPOINT));
 
         static Optional<KeySettings> read(Section section) {
             HttpAddress.requireSafe(section, ENDPOINT, "a token would be readable on the way");
             return section.ifSound(() -> new GcpKmsSettings(
-                    KeyUse.read(section, "gcpkms:" + section.value(KEY)),
+                    KeyUse.read(section, "gcpkms:" + section.value(KEY), KeyUse.ALGORITHM),
                     section.value(KEY),
                     section.read(CREDENTIALS),
                     section.read(ENDPOINT)));
@@ -542,7 +615,7 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.ledgertm]]",
                 "A key in the validator app of a [Ledger](keys.md#ledger), which cannot sign for nodes of today.",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.PUBLIC_KEY, DEVICE));
+                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ONLY_ED25519, KeyUse.PUBLIC_KEY, DEVICE));
 
         static Optional<KeySettings> read(Section section) {
             return section.ifSound(() -> {

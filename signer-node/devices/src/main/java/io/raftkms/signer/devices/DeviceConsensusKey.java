@@ -5,6 +5,7 @@ import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
@@ -12,7 +13,9 @@ import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Callable;
@@ -23,6 +26,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,11 +43,15 @@ public final class DeviceConsensusKey implements ConsensusKey {
     private static final Duration STUCK = Duration.ofSeconds(10);
     /** Devices end their calls themselves at the deadline, and say more than that it has passed. */
     private static final Duration TIME_TO_EXPLAIN = Duration.ofMillis(100);
+    /** Signatures that are returned again: more than the ledger's reservations and their extensions, on a few chains. */
+    private static final int REMEMBERED = 256;
 
     private final String name;
     private final KeyDevice device;
     private final ConsensusPublicKey publicKey;
     private final KeyThread thread;
+    /** First signatures, by the SHA-256 of what they sign; the oldest first. Used on the thread of the key only. */
+    private final Map<String, ByteString> first = new LinkedHashMap<>();
     /** What the device said at its last failure; empty after a signature. */
     private volatile String trouble = "";
     /** Used on the thread of the key only. */
@@ -84,7 +92,7 @@ public final class DeviceConsensusKey implements ConsensusKey {
     static DeviceConsensusKey open(
             String name, KeyDevice device, Optional<ConsensusPublicKey> expected, DeviceNotes notes, KeyThread thread)
             throws KeyFaultException {
-        Optional<ConsensusPublicKey> known = expected.or(() -> notes.publicKey(name));
+        Optional<ConsensusPublicKey> known = expected.or(() -> notes.publicKey(name, device.type()));
         Duration limit = known.isPresent() ? device.traits().deadline().multipliedBy(PATIENCE_WITH_KNOWN) : START;
         ConsensusPublicKey found;
         try {
@@ -128,26 +136,52 @@ public final class DeviceConsensusKey implements ConsensusKey {
         return device.traits();
     }
 
-    /** Tries again if the device has forgotten the session, which it says soon. */
     @Override
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
+        return run(() -> signOrRetry(bytes), deadline);
+    }
+
+    /**
+     * A device with random nonces gives another signature each time, and a node that sees two signatures of one vote
+     * logs an error. So the first valid signature is returned again. The device still signs each time, and a wrong
+     * signature goes to the caller: an old signature must not hide that the device has stopped working.
+     */
+    @Override
+    public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+        if (device.traits().deterministic()) {
+            return sign(bytes, deadline);
+        }
         return run(
                 () -> {
-                    long begun = System.nanoTime();
-                    boolean hadSession = open;
-                    try {
-                        return signNow(bytes);
-                    } catch (KeyUnusableException e) {
-                        boolean soon = System.nanoTime() - begun
-                                < device.traits().deadline().toNanos() / 2;
-                        boolean tooLong = bytes.size() > device.traits().largestMessage();
-                        if (!hadSession || !soon || tooLong) {
-                            throw e;
-                        }
-                    }
-                    return signNow(bytes);
+                    ByteString signature = signOrRetry(bytes);
+                    return verifies.test(signature) ? firstOf(bytes, signature) : signature;
                 },
                 deadline);
+    }
+
+    private ByteString firstOf(ByteString bytes, ByteString signature) {
+        ByteString kept = first.computeIfAbsent(Sha256.hex(bytes.toByteArray()), hash -> signature);
+        if (first.size() > REMEMBERED) {
+            first.remove(first.keySet().iterator().next());
+        }
+        return kept;
+    }
+
+    /** Tries again if the device has forgotten the session, which it says soon. */
+    private ByteString signOrRetry(ByteString bytes) throws KeyUnusableException {
+        long begun = System.nanoTime();
+        boolean hadSession = open;
+        try {
+            return signNow(bytes);
+        } catch (KeyUnusableException e) {
+            boolean soon =
+                    System.nanoTime() - begun < device.traits().deadline().toNanos() / 2;
+            boolean tooLong = bytes.size() > device.traits().largestMessage();
+            if (!hadSession || !soon || tooLong) {
+                throw e;
+            }
+        }
+        return signNow(bytes);
     }
 
     @Override

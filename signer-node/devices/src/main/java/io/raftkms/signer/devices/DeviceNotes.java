@@ -1,9 +1,11 @@
 package io.raftkms.signer.devices;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,19 +56,25 @@ public final class DeviceNotes {
                 : NONE;
     }
 
-    /** The public key that this key had when its device last answered. */
-    Optional<ConsensusPublicKey> publicKey(String keyName) {
-        return Optional.of("public key of " + keyName)
+    /** The public key that this key had when its device last answered and it was configured with this type. */
+    Optional<ConsensusPublicKey> publicKey(String keyName, KeyType type) {
+        return Optional.of(subject(keyName, type))
                 .filter(subject -> ofMember)
                 .flatMap(this::read)
-                .filter(text -> text.matches("[0-9a-f]{64}"))
-                .map(ConsensusPublicKey::ofHex);
+                .filter(text -> text.matches("[0-9a-f]{" + 2 * type.publicKeyBytes() + "}"))
+                .map(text -> new ConsensusPublicKey(type, ByteString.fromHex(text)));
     }
 
     void keepPublicKey(String keyName, ConsensusPublicKey found) {
         if (ofMember) {
-            write("public key of " + keyName, found.hex());
+            write(
+                    subject(keyName, found.type()),
+                    HexFormat.of().formatHex(found.bytes().toByteArray()));
         }
+    }
+
+    private static String subject(String keyName, KeyType type) {
+        return (type == KeyType.ED25519 ? "" : type + " ") + "public key of " + keyName;
     }
 
     /**

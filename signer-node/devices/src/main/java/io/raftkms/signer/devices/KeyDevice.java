@@ -2,6 +2,7 @@ package io.raftkms.signer.devices;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.signing.keys.ConsensusKey.KeyTraits;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 
@@ -14,6 +15,11 @@ public interface KeyDevice extends AutoCloseable {
     /** What the key can do; known without a connection. */
     KeyTraits traits();
 
+    /** The type of the public key and of the signatures; known without a connection. */
+    default KeyType type() {
+        return KeyType.ED25519;
+    }
+
     /**
      * Opens a session and finds the key. Ends an earlier session, which may be broken.
      *
@@ -23,7 +29,7 @@ public interface KeyDevice extends AutoCloseable {
     ConsensusPublicKey open() throws KeyUnusableException;
 
     /**
-     * Signs exactly these bytes in the open session. The caller verifies the signature.
+     * Signs exactly these bytes in the open session, as a node expects it of the key's type. The caller verifies the signature.
      *
      * @throws KeyUnusableException with the cause and what to do
      */

@@ -87,9 +87,10 @@ public final class KeyRing implements AutoCloseable {
         }
     }
 
+    /** Compares addresses: the compressed and the uncompressed form of one key are the same validator. */
     private void requireNew(String chainId, String name, ConsensusPublicKey publicKey) throws KeyFaultException {
         for (Place place : placesOf(chainId)) {
-            if (place.key.publicKey().equals(publicKey)) {
+            if (ConsensusAddress.of(place.key.publicKey()).equals(ConsensusAddress.of(publicKey))) {
                 throw new KeyFaultException(
                         MessageCode.CONFIGURATION_CONFLICT,
                         "chain " + chainId + " has the key of address " + ConsensusAddress.of(publicKey) + " twice: in "

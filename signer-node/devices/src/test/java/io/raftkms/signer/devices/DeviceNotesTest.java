@@ -2,6 +2,7 @@ package io.raftkms.signer.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,9 +36,25 @@ class DeviceNotesTest {
         notes.write("PIN", "second\nand more");
 
         DeviceNotes later = DeviceNotes.of(data);
-        assertThat(later.publicKey(NAME)).hasValue(new RecordedKey(2).publicKey());
-        assertThat(later.publicKey("another")).isEmpty();
+        assertThat(later.publicKey(NAME, KeyType.ED25519)).hasValue(new RecordedKey(2).publicKey());
+        assertThat(later.publicKey("another", KeyType.ED25519)).isEmpty();
         assertThat(later.read("PIN")).hasValue("second\nand more");
+    }
+
+    @Test
+    void publicKeyIsKnownOnlyForTheTypeThatItHad() {
+        notes.keepPublicKey(NAME, EcdsaKey.publicKey(KeyType.SECP256K1_ETH));
+
+        assertThat(notes.publicKey(NAME, KeyType.SECP256K1_ETH)).hasValue(EcdsaKey.publicKey(KeyType.SECP256K1_ETH));
+        assertThat(notes.publicKey(NAME, KeyType.SECP256K1)).isEmpty();
+        assertThat(notes.publicKey(NAME, KeyType.ED25519)).isEmpty();
+    }
+
+    @Test
+    void readsTheNoteOfEarlierReleases() {
+        notes.write("public key of " + NAME, new RecordedKey(1).publicKey().hex());
+
+        assertThat(notes.publicKey(NAME, KeyType.ED25519)).hasValue(new RecordedKey(1).publicKey());
     }
 
     @Test
@@ -49,7 +66,7 @@ class DeviceNotesTest {
             byte[] whole = Files.readAllBytes(all.get(0));
             for (int length = 0; length < whole.length; length++) {
                 Files.write(all.get(0), Arrays.copyOf(whole, length));
-                assertThat(notes.publicKey(NAME)).as("of " + length + " bytes").isEmpty();
+                assertThat(notes.publicKey(NAME, KeyType.ED25519)).as("of " + length + " bytes").isEmpty();
             }
         }
     }
@@ -74,7 +91,7 @@ class DeviceNotesTest {
         command.keepPublicKey(NAME, new RecordedKey(2).publicKey());
 
         assertThat(notes.read("PIN")).hasValue("refused again");
-        assertThat(notes.publicKey(NAME)).hasValue(new RecordedKey(1).publicKey());
-        assertThat(command.publicKey(NAME)).isEmpty();
+        assertThat(notes.publicKey(NAME, KeyType.ED25519)).hasValue(new RecordedKey(1).publicKey());
+        assertThat(command.publicKey(NAME, KeyType.ED25519)).isEmpty();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.SoftsignFormat;
@@ -68,6 +69,18 @@ class KeyRingTest {
                     .hasMessageContaining("key = ");
             assertThat(ring.keysOf("chain-1")).hasSize(2);
             assertThat(ring.named("chain-1", b.toString()).publicKey()).isEqualTo(second.ed25519PublicKey());
+        }
+    }
+
+    @Test
+    void bothFormsOfAnEthereumKeyAreOneValidator() throws Exception {
+        Path compressed = ethereumKey(KeyType.SECP256K1_ETH);
+        Path uncompressed = ethereumKey(KeyType.SECP256K1_ETH_UNCOMPRESSED);
+
+        assertThat(refused(() -> load(jsonEntry(compressed, "chain-1"), jsonEntry(uncompressed, "chain-1"))))
+                .hasMessageContaining("twice");
+        try (KeyRing ring = load(jsonEntry(compressed, "chain-1"), jsonEntry(uncompressed, "chain-2"))) {
+            assertThat(ring.keys()).hasSize(2);
         }
     }
 
@@ -138,6 +151,12 @@ class KeyRingTest {
                 Optional.empty(),
                 Optional.of(first.ed25519PublicKey()));
         load(right).close();
+    }
+
+    private Path ethereumKey(KeyType type) throws Exception {
+        SecretSeed secret = SecretSeed.of(type, first.copy()).orElseThrow();
+        Path file = Files.write(dir.resolve(type + ".json"), new PrivValidatorKeyFile(secret).encode());
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 
     private KeyRing load(KeySettings... entries) throws KeyFaultException {

@@ -1,6 +1,7 @@
 package io.raftkms.signer.devices.cloud;
 
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.net.ConnectException;
@@ -21,15 +22,13 @@ import software.amazon.awssdk.core.exception.ApiCallAttemptTimeoutException;
 import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.retry.ClockSkew;
+import software.amazon.awssdk.services.kms.model.KeySpec;
 
 /**
  * Says in an operator's words why AWS KMS gives no signature. The exceptions of the SDK are not passed on: an answer to
  * a badly signed request can repeat the session token.
  */
 final class AwsFaults {
-    static final String WRONG_SPEC = "does not sign with Ed25519; create a key with"
-            + " --key-spec ECC_NIST_EDWARDS25519 --key-usage SIGN_VERIFY";
-
     static final String LATE_CREDENTIALS =
             "cannot be used: AWS gives no credentials in time; check the way from this host"
                     + " to AWS STS, or to the service that gives this host its role";
@@ -56,12 +55,14 @@ final class AwsFaults {
     private static final int LONGEST_TEXT = 300;
 
     private final String key;
+    private final KeyType type;
     private final String region;
     private final String host;
 
     /** @param host where the requests go */
-    AwsFaults(String key, String region, String host) {
+    AwsFaults(String key, KeyType type, String region, String host) {
         this.key = key;
+        this.type = type;
         this.region = region;
         this.host = host;
     }
@@ -72,6 +73,19 @@ final class AwsFaults {
 
     KeyUnusableException of(SdkException failure) {
         return of(failure instanceof AwsServiceException refusal ? refused(refusal) : unanswered(failure));
+    }
+
+    /** The spec that a key of this type has. */
+    static KeySpec specOf(KeyType type) {
+        return type.onSecp256k1() ? KeySpec.ECC_SECG_P256_K1 : KeySpec.ECC_NIST_EDWARDS25519;
+    }
+
+    String wrongSpec(KeySpec found) {
+        return CloudKms.otherCurve(
+                type,
+                found == KeySpec.ECC_NIST_EDWARDS25519,
+                found == KeySpec.ECC_SECG_P256_K1,
+                "--key-spec " + specOf(type) + " --key-usage SIGN_VERIFY");
     }
 
     /** @param failure of the search for credentials */
@@ -129,7 +143,7 @@ final class AwsFaults {
                 "cannot sign in its present state; if it is pending deletion, run: aws kms"
                         + " cancel-key-deletion and aws kms enable-key" + said(refusal);
             case "NotFoundException", "InvalidArnException" -> "does not exist; check key and region" + said(refusal);
-            case "InvalidKeyUsageException", "UnsupportedOperationException" -> WRONG_SPEC;
+            case "InvalidKeyUsageException", "UnsupportedOperationException" -> wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
             case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->
                 "is throttled: this account makes too many requests in the region; find out what makes them, or ask"
                         + " AWS for a higher quota";

@@ -2,7 +2,10 @@ package io.raftkms.signer.devices.cloud;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
 import io.raftkms.signer.config.KeySettings.AwsKmsSettings;
+import io.raftkms.signer.devices.DeviceEcdsa;
 import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
 import io.raftkms.signer.devices.cloud.CloudKms.SlowCall;
@@ -33,12 +36,11 @@ import software.amazon.awssdk.regions.providers.SystemSettingsRegionProvider;
 import software.amazon.awssdk.services.kms.KmsClient;
 import software.amazon.awssdk.services.kms.KmsClientBuilder;
 import software.amazon.awssdk.services.kms.model.GetPublicKeyResponse;
-import software.amazon.awssdk.services.kms.model.KeySpec;
 import software.amazon.awssdk.services.kms.model.MessageType;
 import software.amazon.awssdk.services.kms.model.SigningAlgorithmSpec;
 import software.amazon.awssdk.utils.SdkAutoCloseable;
 
-/** An Ed25519 key in AWS KMS. */
+/** An Ed25519 or secp256k1 key in AWS KMS. */
 public final class AwsKmsDevice implements KeyDevice {
     /** Of Sign with the message type RAW. */
     private static final int LARGEST_MESSAGE = 4096;
@@ -50,8 +52,7 @@ public final class AwsKmsDevice implements KeyDevice {
     private static final Duration FIRST = Duration.ofSeconds(12);
 
     /** Every signature costs money. */
-    private static final KeyTraits TRAITS =
-            new KeyTraits("AWS KMS", LARGEST_MESSAGE, true, DEADLINE, Duration.ofMinutes(1));
+    private static final Duration TEST_EVERY = Duration.ofMinutes(1);
 
     private final AwsKmsSettings settings;
     private final Supplier<AwsCredentialsProvider> credentials;
@@ -62,6 +63,8 @@ public final class AwsKmsDevice implements KeyDevice {
     private boolean refused;
     /** The ARN to which the key of the settings led: an alias may lead to another key later. Null unless it is open. */
     private String opened;
+    /** Of the key that is open. */
+    private ConsensusPublicKey publicKey;
 
     /** With credentials from where the AWS SDK looks for them. */
     public AwsKmsDevice(AwsKmsSettings settings) {
@@ -95,7 +98,13 @@ public final class AwsKmsDevice implements KeyDevice {
 
     @Override
     public KeyTraits traits() {
-        return TRAITS;
+        boolean ecdsa = type().onSecp256k1();
+        return new KeyTraits("AWS KMS", ecdsa ? Integer.MAX_VALUE : LARGEST_MESSAGE, !ecdsa, DEADLINE, TEST_EVERY);
+    }
+
+    @Override
+    public KeyType type() {
+        return settings.type();
     }
 
     @Override
@@ -113,16 +122,16 @@ public final class AwsKmsDevice implements KeyDevice {
                 patience,
                 (client, left) -> client.getPublicKey(
                         request -> request.keyId(settings.key()).overrideConfiguration(left)));
-        ConsensusPublicKey key =
-                publicKey(answer).orElseThrow(() -> caller.faults().of(AwsFaults.WRONG_SPEC));
+        AwsFaults faults = caller.faults();
+        publicKey = publicKey(answer).orElseThrow(() -> faults.of(faults.wrongSpec(answer.keySpec())));
         opened = answer.keyId();
-        return key;
+        return publicKey;
     }
 
     private Caller newCaller() throws KeyUnusableException {
         Region region = AwsRegion.of(settings);
         String host = settings.endpoint().map(URI::getAuthority).orElse("kms." + region.id() + ".amazonaws.com");
-        AwsFaults faults = new AwsFaults(settings.key(), region.id(), host);
+        AwsFaults faults = new AwsFaults(settings.key(), type(), region.id(), host);
         CallerCredentials source = new CallerCredentials(credentials.get());
         try {
             return new Caller(client(region, source), source, faults);
@@ -132,9 +141,9 @@ public final class AwsKmsDevice implements KeyDevice {
         }
     }
 
-    private static Optional<ConsensusPublicKey> publicKey(GetPublicKeyResponse answer) {
-        return answer.keySpec() == KeySpec.ECC_NIST_EDWARDS25519
-                ? PublicKeyInfo.ed25519(ByteString.copyFrom(answer.publicKey().asByteBuffer()))
+    private Optional<ConsensusPublicKey> publicKey(GetPublicKeyResponse answer) {
+        return answer.keySpec() == AwsFaults.specOf(type())
+                ? PublicKeyInfo.read(type(), ByteString.copyFrom(answer.publicKey().asByteBuffer()))
                 : Optional.empty();
     }
 
@@ -161,18 +170,28 @@ public final class AwsKmsDevice implements KeyDevice {
         if (opened == null) {
             throw new KeyUnusableException("AWS KMS: the key is not open");
         }
+        if (type().onSecp256k1()) {
+            // AWS signs any 32 bytes as a digest of SHA-256, also one of Keccak-256.
+            byte[] digest = Secp256k1.digest(type(), bytes.toByteArray());
+            return DeviceEcdsa.ofDer(
+                    publicKey, digest, sign(digest, MessageType.DIGEST, SigningAlgorithmSpec.ECDSA_SHA_256));
+        }
         if (bytes.size() > LARGEST_MESSAGE) {
             throw caller.faults().of("signs at most " + LARGEST_MESSAGE + " bytes, not " + bytes.size());
         }
+        return ByteString.copyFrom(sign(bytes.toByteArray(), MessageType.RAW, SigningAlgorithmSpec.ED25519_SHA_512));
+    }
+
+    private byte[] sign(byte[] message, MessageType kind, SigningAlgorithmSpec algorithm) throws KeyUnusableException {
         return call(
                 limit,
-                (client, left) -> ByteString.copyFrom(client.sign(request -> request.keyId(opened)
-                                .messageType(MessageType.RAW)
-                                .signingAlgorithm(SigningAlgorithmSpec.ED25519_SHA_512)
-                                .message(SdkBytes.fromByteArrayUnsafe(bytes.toByteArray()))
+                (client, left) -> client.sign(request -> request.keyId(opened)
+                                .messageType(kind)
+                                .signingAlgorithm(algorithm)
+                                .message(SdkBytes.fromByteArrayUnsafe(message))
                                 .overrideConfiguration(left))
                         .signature()
-                        .asByteBuffer()));
+                        .asByteArray());
     }
 
     /** A request to AWS KMS. */

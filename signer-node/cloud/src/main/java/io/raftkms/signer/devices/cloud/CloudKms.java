@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.DaemonThreads;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.signer.devices.DeviceEcdsa;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -20,7 +21,25 @@ import java.util.regex.Pattern;
 final class CloudKms {
     private CloudKms() {}
 
-    /** Reads public keys as cloud services give them: the SubjectPublicKeyInfo of RFC 8410. */
+    /**
+     * Says that a key does not fit {@code algorithm}, to follow the key's name.
+     *
+     * @param ed25519 whether the service calls it an Ed25519 key
+     * @param secp256k1 whether the service calls it a secp256k1 key
+     * @param options of the service's command that creates a key of the configured type
+     */
+    static String otherCurve(KeyType configured, boolean ed25519, boolean secp256k1, String options) {
+        String fault = "does not sign with " + (configured.onSecp256k1() ? "secp256k1" : "Ed25519");
+        if (secp256k1 && !configured.onSecp256k1()) {
+            return fault + ", but with secp256k1; " + DeviceEcdsa.SET_ALGORITHM;
+        }
+        if (ed25519 && configured.onSecp256k1()) {
+            return fault + ", but with Ed25519; remove `algorithm`, or create a key with " + options;
+        }
+        return fault + "; create a key with " + options;
+    }
+
+    /** Reads public keys as cloud services give them: a SubjectPublicKeyInfo (RFC 8410, RFC 5480). */
     static final class PublicKeyInfo {
         /** Everything before the 32 bytes of an Ed25519 key. */
         private static final ByteString HEAD =
@@ -31,21 +50,24 @@ final class CloudKms {
 
         private PublicKeyInfo() {}
 
-        /** The key in this DER encoding; empty if it is no Ed25519 key. */
-        static Optional<ConsensusPublicKey> ed25519(ByteString der) {
+        /** The key in this DER encoding; empty if it is not on the curve of this type. */
+        static Optional<ConsensusPublicKey> read(KeyType type, ByteString der) {
+            if (type.onSecp256k1()) {
+                return DeviceEcdsa.ofKeyInfo(type, der);
+            }
             if (!der.startsWith(HEAD) || der.size() != HEAD.size() + KeyType.ED25519.publicKeyBytes()) {
                 return Optional.empty();
             }
             return Optional.of(new ConsensusPublicKey(KeyType.ED25519, der.substring(HEAD.size())));
         }
 
-        static Optional<ConsensusPublicKey> ed25519(String pem) {
+        static Optional<ConsensusPublicKey> read(KeyType type, String pem) {
             Matcher matcher = PEM.matcher(pem);
             if (!matcher.matches()) {
                 return Optional.empty();
             }
             try {
-                return ed25519(ByteString.copyFrom(Base64.getMimeDecoder().decode(matcher.group(1))));
+                return read(type, ByteString.copyFrom(Base64.getMimeDecoder().decode(matcher.group(1))));
             } catch (IllegalArgumentException e) {
                 return Optional.empty();
             }

@@ -2,13 +2,17 @@ package io.raftkms.signer.devices.cloud;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.auth.oauth2.GoogleCredentials;
 import com.google.auth.oauth2.ServiceAccountCredentials;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.signer.config.KeySettings.GcpKmsSettings;
+import io.raftkms.signer.devices.DeviceEcdsa;
 import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
 import io.raftkms.signer.devices.cloud.CloudKms.SlowCall;
@@ -28,10 +32,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.zip.CRC32C;
 
-/** An Ed25519 key in Google Cloud KMS. Checksums cover the bytes to sign, the signature and the public key. */
+/** An Ed25519 or secp256k1 key in Google Cloud KMS. Checksums cover the bytes to sign, the signature and the public key. */
 public final class GcpKmsDevice implements KeyDevice {
     private static final URI GOOGLE = URI.create("https://cloudkms.googleapis.com");
     private static final String ED25519 = "EC_SIGN_ED25519";
+    private static final String SECP256K1 = "EC_SIGN_SECP256K1_SHA256";
     private static final String LOCATIONS = "/locations/";
     /** What keys in software sign at once. */
     private static final int LARGEST_MESSAGE = 64 * 1024;
@@ -48,9 +53,10 @@ public final class GcpKmsDevice implements KeyDevice {
     private final Duration limit;
     private final SlowCall<GoogleCredentials> search =
             new SlowCall<>("gcpkms-credentials", GoogleCredentials::getApplicationDefault);
-    private volatile int largestMessage = LARGEST_MESSAGE;
+    private volatile int largestMessage;
     private boolean tried;
-    private boolean opened;
+    /** The key that is open, else null. */
+    private ConsensusPublicKey opened;
     /** Outlive failures that say nothing about them: getting new ones can take long. Null until they are needed. */
     private GcpTokens tokens;
 
@@ -64,17 +70,23 @@ public final class GcpKmsDevice implements KeyDevice {
         this.limit = limit;
         this.settings = settings;
         this.secrets = secrets;
+        this.largestMessage = settings.type().onSecp256k1() ? Integer.MAX_VALUE : LARGEST_MESSAGE;
         this.service = new GcpService(settings.endpoint().orElse(GOOGLE), settings.key(), limit);
     }
 
     @Override
     public KeyTraits traits() {
-        return new KeyTraits("Google Cloud KMS", largestMessage, true, DEADLINE, TEST_EVERY);
+        return new KeyTraits("Google Cloud KMS", largestMessage, !type().onSecp256k1(), DEADLINE, TEST_EVERY);
+    }
+
+    @Override
+    public KeyType type() {
+        return settings.type();
     }
 
     @Override
     public ConsensusPublicKey open() throws KeyUnusableException {
-        opened = false;
+        opened = null;
         if (tokens != null && tokens.areRefused()) {
             close();
         }
@@ -86,9 +98,8 @@ public final class GcpKmsDevice implements KeyDevice {
                             ? ofFile(settings.credentials().get())
                             : ofEnvironment(patience));
         }
-        ConsensusPublicKey key = publicKey(accepted(service.get("/publicKey", tokens, patience)));
-        opened = true;
-        return key;
+        opened = publicKey(accepted(service.get("/publicKey", tokens, patience)));
+        return opened;
     }
 
     private JsonNode accepted(GcpService.Answer answer) throws KeyUnusableException {
@@ -108,10 +119,14 @@ public final class GcpKmsDevice implements KeyDevice {
                 != answer.path("pemCrc32c").asLong(-1)) {
             throw damaged("public key");
         }
-        if (!ED25519.equals(answer.path("algorithm").asText())) {
-            throw service.fault(GcpService.WRONG_ALGORITHM);
-        }
-        return PublicKeyInfo.ed25519(pem).orElseThrow(() -> service.fault(GcpService.WRONG_ALGORITHM));
+        String algorithm = answer.path("algorithm").asText();
+        boolean ecdsa = type().onSecp256k1();
+        String options = "--purpose asymmetric-signing --default-algorithm "
+                + (ecdsa ? "ec-sign-secp256k1-sha256 --protection-level hsm" : "ec-sign-ed25519");
+        return PublicKeyInfo.read(type(), pem)
+                .filter(key -> algorithm.equals(ecdsa ? SECP256K1 : ED25519))
+                .orElseThrow(() -> service.fault(
+                        CloudKms.otherCurve(type(), algorithm.equals(ED25519), algorithm.equals(SECP256K1), options)));
     }
 
     private GoogleCredentials ofFile(Path file) throws KeyUnusableException {
@@ -146,13 +161,16 @@ public final class GcpKmsDevice implements KeyDevice {
 
     @Override
     public ByteString sign(ByteString bytes) throws KeyUnusableException {
-        if (!opened) {
+        if (opened == null) {
             throw service.fault("is not open");
         }
         if (bytes.size() > largestMessage) {
             throw service.fault("signs at most " + largestMessage + " bytes, not " + bytes.size());
         }
         byte[] data = bytes.toByteArray();
+        if (type().onSecp256k1()) {
+            return signDigest(Secp256k1.digest(type(), data));
+        }
         JsonNode request = JsonNodeFactory.instance
                 .objectNode()
                 .put("data", Base64.getEncoder().encodeToString(data))
@@ -162,14 +180,27 @@ public final class GcpKmsDevice implements KeyDevice {
             // No vote is that long, so this says nothing about the key. The next such message is refused here.
             largestMessage = data.length - 1;
         }
+        return ByteString.copyFrom(signature(signed, "verifiedDataCrc32c"));
+    }
+
+    /** Google signs any 32 bytes as a digest of SHA-256, also one of Keccak-256. */
+    private ByteString signDigest(byte[] digest) throws KeyUnusableException {
+        ObjectNode request = JsonNodeFactory.instance.objectNode().put("digestCrc32c", Long.toString(checksum(digest)));
+        request.putObject("digest").put("sha256", Base64.getEncoder().encodeToString(digest));
+        GcpService.Answer signed = service.post(":asymmetricSign", request, tokens, limit);
+        return DeviceEcdsa.ofDer(opened, digest, signature(signed, "verifiedDigestCrc32c"));
+    }
+
+    /** @param verified the field in which Google confirms the checksum of the request */
+    private byte[] signature(GcpService.Answer signed, String verified) throws KeyUnusableException {
         JsonNode answer = accepted(signed);
         checkName(answer);
         byte[] signature = decoded(answer.path("signature").asText());
-        if (!answer.path("verifiedDataCrc32c").asBoolean()
+        if (!answer.path(verified).asBoolean()
                 || checksum(signature) != answer.path("signatureCrc32c").asLong(-1)) {
             throw damaged("signature");
         }
-        return ByteString.copyFrom(signature);
+        return signature;
     }
 
     private byte[] decoded(String base64) throws KeyUnusableException {
@@ -201,7 +232,7 @@ public final class GcpKmsDevice implements KeyDevice {
 
     @Override
     public void close() {
-        opened = false;
+        opened = null;
         if (tokens != null) {
             tokens.close();
             tokens = null;

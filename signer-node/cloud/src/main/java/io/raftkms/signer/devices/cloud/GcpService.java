@@ -31,9 +31,6 @@ final class GcpService {
     private static final int OK = 200;
     private static final int LONGEST_ANSWER = 64 * 1024;
 
-    static final String WRONG_ALGORITHM = "does not sign with Ed25519; create a key with --purpose asymmetric-signing"
-            + " --default-algorithm ec-sign-ed25519";
-
     private static final int BAD_REQUEST = 400;
     private static final int UNAUTHENTICATED = 401;
     private static final int FORBIDDEN = 403;

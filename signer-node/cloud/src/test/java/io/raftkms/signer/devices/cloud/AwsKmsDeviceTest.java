@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.KeySettings.AwsKmsSettings;
 import io.raftkms.signer.config.KeySettings.KeyUse;
+import io.raftkms.signer.devices.EcdsaKey;
 import io.raftkms.signer.devices.FakeService;
 import io.raftkms.signer.devices.FakeService.Answer;
 import io.raftkms.signer.devices.FakeService.Request;
@@ -28,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
@@ -45,6 +48,8 @@ class AwsKmsDeviceTest {
     private static final ByteString BYTES = ByteString.copyFromUtf8("sign bytes");
 
     private final RecordedKey key = new RecordedKey(1);
+    private final EcdsaKey ecdsa = new EcdsaKey();
+    private KeyType type = KeyType.ED25519;
     private FakeService aws;
 
     @BeforeEach
@@ -71,6 +76,40 @@ class AwsKmsDeviceTest {
                 .isEqualTo(ARN);
         assertThat(asked.path("MessageType").asText()).isEqualTo("RAW");
         assertThat(asked.path("SigningAlgorithm").asText()).isEqualTo("ED25519_SHA_512");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "SECP256K1.*", mode = EnumSource.Mode.MATCH_ALL)
+    void signsTheDigestOfAMessageOfAnySizeOnSecp256k1(KeyType configured) throws Exception {
+        type = configured;
+        aws.handler = this::worksOnSecp256k1;
+        ByteString large = ByteString.copyFrom(new byte[100_000]);
+        try (AwsKmsDevice device = device(ARN, Optional.empty())) {
+            assertThat(device.open()).isEqualTo(EcdsaKey.publicKey(type));
+            for (ByteString message : List.of(BYTES, BYTES, large, large)) {
+                EcdsaKey.assertSigned(type, message, device.sign(message));
+            }
+            assertThat(device.traits().largestMessage()).isEqualTo(Integer.MAX_VALUE);
+            assertThat(device.traits().deterministic()).isFalse();
+        }
+
+        JsonNode asked = new ObjectMapper().readTree(aws.asked.get(1).body());
+        assertThat(asked.path("MessageType").asText()).isEqualTo("DIGEST");
+        assertThat(asked.path("SigningAlgorithm").asText()).isEqualTo("ECDSA_SHA_256");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        ED25519       | ECC_SECG_P256K1       | but with secp256k1; set `algorithm`
+        SECP256K1_ETH | ECC_NIST_EDWARDS25519 | but with Ed25519; remove `algorithm`
+        SECP256K1     | ECC_NIST_P256         | create a key with --key-spec ECC_SECG_P256K1
+        """)
+    void saysThatTheSpecDoesNotFitTheAlgorithm(KeyType configured, String spec, String advice) {
+        type = configured;
+        aws.handler = request -> new Answer(200, publicKey(spec));
+        try (AwsKmsDevice device = device(ARN, Optional.empty())) {
+            assertThatThrownBy(device::open).hasMessageContaining(advice);
+        }
     }
 
     @Test
@@ -216,7 +255,7 @@ class AwsKmsDeviceTest {
     }
 
     private AwsKmsSettings settings(String name, Optional<String> region) {
-        KeyUse use = new KeyUse("awskms:" + name, List.of("c-1"), Optional.empty());
+        KeyUse use = new KeyUse("awskms:" + name, List.of("c-1"), type, Optional.empty());
         return new AwsKmsSettings(use, name, region, Optional.of(aws.uri()));
     }
 
@@ -229,9 +268,23 @@ class AwsKmsDeviceTest {
         return new Answer(200, "{\"KeyId\":\"" + ARN + "\",\"Signature\":\"" + base64(signature) + "\"}");
     }
 
+    private Answer worksOnSecp256k1(Request request) {
+        if ("TrentService.GetPublicKey".equals(request.header("X-Amz-Target"))) {
+            return new Answer(200, publicKey("ECC_SECG_P256K1", EcdsaKey.keyInfo()));
+        }
+        String digest = request.body().replaceAll(".*\"Message\":\"([^\"]*)\".*", "$1");
+        ByteString signature =
+                ByteString.copyFrom(ecdsa.signInDer(Base64.getDecoder().decode(digest)));
+        return new Answer(200, "{\"KeyId\":\"" + ARN + "\",\"Signature\":\"" + base64(signature) + "\"}");
+    }
+
     private String publicKey(String spec) {
         ByteString der = ByteString.copyFrom(HexFormat.of().parseHex("302a300506032b6570032100"))
                 .concat(key.publicKey().bytes());
+        return publicKey(spec, der);
+    }
+
+    private static String publicKey(String spec, ByteString der) {
         return "{\"KeyId\":\"" + ARN + "\",\"KeySpec\":\"" + spec + "\",\"PublicKey\":\"" + base64(der) + "\"}";
     }
 

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.config.KeySettings.GcpKmsSettings;
 import io.raftkms.signer.config.KeySettings.KeyUse;
+import io.raftkms.signer.devices.EcdsaKey;
 import io.raftkms.signer.devices.FakeService;
 import io.raftkms.signer.devices.FakeService.Answer;
 import io.raftkms.signer.devices.FakeService.Request;
@@ -56,6 +58,8 @@ class GcpKmsDeviceTest {
     private Path directory;
 
     private final RecordedKey key = new RecordedKey(1);
+    private final EcdsaKey ecdsa = new EcdsaKey();
+    private KeyType type = KeyType.ED25519;
     private FakeService google;
     private Path credentials;
 
@@ -289,12 +293,45 @@ class GcpKmsDeviceTest {
         }
     }
 
+    @Test
+    void signsTheDigestOfAMessageOfAnySizeOnSecp256k1() throws Exception {
+        type = KeyType.SECP256K1_ETH;
+        google.handler = this::worksOnSecp256k1;
+        try (GcpKmsDevice device = device()) {
+            assertThat(device.open()).isEqualTo(EcdsaKey.publicKey(type));
+            for (ByteString message : List.of(BYTES, ByteString.copyFrom(new byte[100_000]))) {
+                EcdsaKey.assertSigned(type, message, device.sign(message));
+            }
+            assertThat(device.traits().deterministic()).isFalse();
+
+            google.handler = this::works;
+            assertThatThrownBy(device::open).hasMessageContaining("but with Ed25519; remove `algorithm`");
+        }
+    }
+
+    private Answer worksOnSecp256k1(Request request) {
+        if ("/token".equals(request.path())) {
+            return works(request);
+        }
+        if (!request.path().equals(sign())) {
+            return publicKey("EC_SIGN_SECP256K1_SHA256", EcdsaKey.keyInfo());
+        }
+        byte[] digest =
+                Base64.getDecoder().decode(request.body().replaceAll(".*\"digest\":\\{\"sha256\":\"([^\"]*)\".*", "$1"));
+        boolean intact = request.body().contains("\"digestCrc32c\":\"" + checksum(ByteString.copyFrom(digest)) + "\"");
+        ByteString signature = ByteString.copyFrom(ecdsa.signInDer(digest));
+        return new Answer(
+                200,
+                "{\"name\":\"" + NAME + "\",\"signature\":\"" + base64(signature) + "\",\"signatureCrc32c\":\""
+                        + checksum(signature) + "\",\"verifiedDigestCrc32c\":" + intact + "}");
+    }
+
     private GcpKmsDevice device() {
         return device(LONG);
     }
 
     private GcpKmsDevice device(Duration limit) {
-        KeyUse use = new KeyUse("gcpkms:" + NAME, List.of("c-1"), Optional.empty());
+        KeyUse use = new KeyUse("gcpkms:" + NAME, List.of("c-1"), type, Optional.empty());
         GcpKmsSettings settings = new GcpKmsSettings(use, NAME, Optional.of(credentials), Optional.of(google.uri()));
         return new GcpKmsDevice(settings, new SecretFile(new ProcessGroups(Set.of())), limit);
     }
@@ -323,10 +360,14 @@ class GcpKmsDeviceTest {
         }
         ByteString der = ByteString.copyFrom(HexFormat.of().parseHex("302a300506032b6570032100"))
                 .concat(key.publicKey().bytes());
+        return publicKey("EC_SIGN_ED25519", der);
+    }
+
+    private static Answer publicKey(String algorithm, ByteString der) {
         String pem = "-----BEGIN PUBLIC KEY-----\n" + base64(der) + "\n-----END PUBLIC KEY-----\n";
         return new Answer(
                 200,
-                "{\"name\":\"" + NAME + "\",\"algorithm\":\"EC_SIGN_ED25519\",\"pem\":\"" + pem.replace("\n", "\\n")
+                "{\"name\":\"" + NAME + "\",\"algorithm\":\"" + algorithm + "\",\"pem\":\"" + pem.replace("\n", "\\n")
                         + "\",\"pemCrc32c\":\"" + checksum(ByteString.copyFrom(pem, StandardCharsets.US_ASCII))
                         + "\"}");
     }

@@ -3,6 +3,7 @@ package io.raftkms.signer.devices.cloud;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.signer.devices.cloud.CloudKms.PublicKeyInfo;
 import java.security.GeneralSecurityException;
 import java.security.KeyPairGenerator;
@@ -22,9 +23,9 @@ class PublicKeyInfoTest {
     void readsDerAndPem() {
         ByteString der = ByteString.copyFrom(Base64.getDecoder().decode(BASE64));
 
-        assertThat(PublicKeyInfo.ed25519(der).orElseThrow().hex()).isEqualTo(HEX);
-        assertThat(PublicKeyInfo.ed25519(PEM).orElseThrow().hex()).isEqualTo(HEX);
-        assertThat(PublicKeyInfo.ed25519(der.concat(ByteString.copyFrom(new byte[1]))))
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, der).orElseThrow().hex()).isEqualTo(HEX);
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, PEM).orElseThrow().hex()).isEqualTo(HEX);
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, der.concat(ByteString.copyFrom(new byte[1]))))
                 .isEmpty();
     }
 
@@ -36,12 +37,14 @@ class PublicKeyInfoTest {
                 .getPublic()
                 .getEncoded();
 
-        assertThat(PublicKeyInfo.ed25519(ByteString.copyFrom(other))).isEmpty();
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, ByteString.copyFrom(other))).isEmpty();
+        assertThat(PublicKeyInfo.read(KeyType.SECP256K1, ByteString.copyFrom(other)))
+                .isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", BASE64, "-----BEGIN PUBLIC KEY-----\n=A=\n-----END PUBLIC KEY-----"})
     void refusesOtherText(String text) {
-        assertThat(PublicKeyInfo.ed25519(text)).isEmpty();
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, text)).isEmpty();
     }
 }

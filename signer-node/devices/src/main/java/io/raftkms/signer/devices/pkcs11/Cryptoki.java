@@ -12,6 +12,9 @@ import java.util.Optional;
  * handles that the module gives out.
  */
 interface Cryptoki {
+    /** Signs a digest that the caller has computed. */
+    long ECDSA = 0x1041;
+
     long EDDSA = 0x1057;
 
     /** What the headers of Thales Luna call {@code CKM_EDDSA}: a number of its own, from before the standard had one. */
@@ -57,6 +60,7 @@ interface Cryptoki {
         static final long LABEL = 0x3;
         static final long ID = 0x102;
         static final long PUBLIC_KEY_INFO = 0x129;
+        static final long EC_PARAMS = 0x180;
         static final long EC_POINT = 0x181;
 
         static final long PUBLIC_KEY = 2;
@@ -174,17 +178,17 @@ interface Cryptoki {
         DEVICE_MEMORY(0x31, "the device has no memory left: close sessions of other programs"),
         DEVICE_REMOVED(0x32, "the device is gone: plug it in, or restore its connection"),
         FUNCTION_CANCELED(0x50, "the device gave up: see whether somebody else uses it"),
-        FUNCTION_NOT_SUPPORTED(0x54, "the device cannot do this: it needs Ed25519 signatures (CKM_EDDSA)"),
+        FUNCTION_NOT_SUPPORTED(0x54, "the device cannot do this: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA for secp256k1"),
         KEY_HANDLE_INVALID(0x60, "the key is gone: see whether somebody has deleted it"),
-        KEY_SIZE_RANGE(0x62, "the key is no Ed25519 key: create one"),
-        KEY_TYPE_INCONSISTENT(0x63, "the key is no Ed25519 key: create one"),
+        KEY_SIZE_RANGE(0x62, "the key does not fit `algorithm`: correct that, or create another key"),
+        KEY_TYPE_INCONSISTENT(0x63, "the key does not fit `algorithm`: correct that, or create another key"),
         KEY_FUNCTION_NOT_PERMITTED(0x68, "the key may not sign: create one with CKA_SIGN"),
         MECHANISM_INVALID(
                 0x70,
-                "the device cannot sign with this key, or not at all with Ed25519 (CKM_EDDSA): see `pkcs11-tool -M`, and"
-                        + " the maker's notes on firmware and FIPS mode"),
+                "the device cannot sign with this key, or not at all with Ed25519 (CKM_EDDSA) or secp256k1"
+                        + " (CKM_ECDSA): see `pkcs11-tool -M`, and the maker's notes on firmware and FIPS mode"),
         MECHANISM_PARAM_INVALID(
-                0x71, "the device wants another kind of Ed25519 signature: update its firmware and module"),
+                0x71, "the device wants another kind of signature: update its firmware and module"),
         PIN_INCORRECT(0xA0, "the PIN is wrong"),
         PIN_INVALID(0xA1, "the PIN has characters that the device does not take"),
         PIN_LEN_RANGE(0xA2, "the PIN is too short or too long"),
@@ -202,7 +206,7 @@ interface Cryptoki {
                         + " used, create one without CKA_ALWAYS_AUTHENTICATE"),
         USER_PIN_NOT_INITIALIZED(0x102, "the token has no user PIN: set one as security officer"),
         USER_ANOTHER_ALREADY_LOGGED_IN(0x104, "the security officer is logged in: log out there"),
-        BUFFER_TOO_SMALL(0x150, "the device returns more than expected: the key is no Ed25519 key"),
+        BUFFER_TOO_SMALL(0x150, "the device returns more than expected: the key does not fit `algorithm`"),
         CRYPTOKI_NOT_INITIALIZED(0x190, "the module was shut down"),
         CRYPTOKI_ALREADY_INITIALIZED(0x191, "the module is in use"),
         UNKNOWN(-1, "the device refuses: look the code up in its maker's manual");

@@ -26,7 +26,7 @@ final class NativeCryptoki implements Cryptoki {
     private static final long OS_LOCKING_OK = 2;
     private static final long SERIAL_SESSION = 4;
     private static final long USER = 1;
-    /** Longer than any signature of an Ed25519 key, so that a wrong key type is recognised. */
+    /** Longer than any signature of an Ed25519 or secp256k1 key, so that a wrong key type is recognised. */
     private static final int SIGNATURE_ROOM = 256;
 
     private static final int OBJECTS_AT_ONCE = 16;

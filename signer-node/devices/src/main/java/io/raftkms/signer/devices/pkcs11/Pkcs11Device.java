@@ -3,9 +3,11 @@ package io.raftkms.signer.devices.pkcs11;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.Ed25519Verifier;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
+import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.signer.config.KeySettings.Pkcs11Settings;
+import io.raftkms.signer.devices.DeviceEcdsa;
 import io.raftkms.signer.devices.DeviceNotes;
 import io.raftkms.signer.devices.KeyDevice;
 import io.raftkms.signer.devices.pkcs11.Cryptoki.Attribute;
@@ -67,7 +69,12 @@ public final class Pkcs11Device implements KeyDevice {
 
     @Override
     public KeyTraits traits() {
-        return new KeyTraits("a PKCS#11 device", largestMessage, true, DEADLINE, TEST_EVERY);
+        return new KeyTraits("a PKCS#11 device", largestMessage, !type().onSecp256k1(), DEADLINE, TEST_EVERY);
+    }
+
+    @Override
+    public KeyType type() {
+        return settings.type();
     }
 
     @Override
@@ -97,8 +104,8 @@ public final class Pkcs11Device implements KeyDevice {
         try {
             return signNow(bytes);
         } catch (CryptokiException e) {
-            // Votes are shorter: such an answer to one says nothing about the device.
-            if (bytes.size() > Reservation.MAX_SIGN_BYTES) {
+            // Votes and digests are shorter: such an answer to one says nothing about the device.
+            if (!type().onSecp256k1() && bytes.size() > Reservation.MAX_SIGN_BYTES) {
                 if (e.value() == ReturnValue.DATA_LEN_RANGE) {
                     throw tooLong(bytes, e);
                 }
@@ -124,7 +131,18 @@ public final class Pkcs11Device implements KeyDevice {
     }
 
     private ByteString signNow(ByteString bytes) throws CryptokiException {
-        return ByteString.copyFrom(session.sign(key.mechanism(), key.handle(), bytes.toByteArray()));
+        byte[] input = input(type(), bytes);
+        return signature(key.publicKey(), input, session.sign(key.mechanism(), key.handle(), input));
+    }
+
+    /** What the device gets in order to sign these bytes. */
+    private static byte[] input(KeyType type, ByteString bytes) {
+        return type.onSecp256k1() ? Secp256k1.digest(type, bytes.toByteArray()) : bytes.toByteArray();
+    }
+
+    /** The device's answer as a node expects it. */
+    private static ByteString signature(ConsensusPublicKey key, byte[] input, byte[] answer) {
+        return key.type().onSecp256k1() ? DeviceEcdsa.ofHalves(key, input, answer) : ByteString.copyFrom(answer);
     }
 
     private KeyUnusableException tooLong(ByteString bytes, CryptokiException cause) {
@@ -158,7 +176,7 @@ public final class Pkcs11Device implements KeyDevice {
      * @param publicKey under which its signatures verify
      */
     record SigningKey(long handle, long mechanism, ConsensusPublicKey publicKey) {
-        private record Proof(long mechanism, ByteString signature) {}
+        private record Proof(long mechanism, ByteString answer) {}
 
         /**
          * Finds the key, and lets it sign once: a token can have several public keys of the same name, or none, and only a
@@ -169,11 +187,15 @@ public final class Pkcs11Device implements KeyDevice {
         static SigningKey find(Pkcs11Session session, Pkcs11Settings settings)
                 throws KeyUnusableException, CryptokiException {
             long key = privateKey(session, settings);
-            Proof proof = proof(session, key);
-            Set<ConsensusPublicKey> candidates = shown(session, key);
+            KeyType type = settings.type();
+            requireCurve(session, key, type);
+            byte[] input = input(type, VerifiedKey.SELF_TEST);
+            Proof proof = proof(session, key, type, input);
+            Set<ConsensusPublicKey> candidates = shown(session, key, type);
             settings.publicKey().ifPresent(candidates::add);
             for (ConsensusPublicKey candidate : candidates) {
-                if (new Ed25519Verifier(candidate).verifies(VerifiedKey.SELF_TEST, proof.signature())) {
+                ByteString signature = signature(candidate, input, proof.answer().toByteArray());
+                if (SignatureVerifier.of(candidate).verifies(VerifiedKey.SELF_TEST, signature)) {
                     return new SigningKey(key, proof.mechanism(), candidate);
                 }
             }
@@ -183,29 +205,50 @@ public final class Pkcs11Device implements KeyDevice {
                                     + " do not verify under `public_key`, nor under"
                                     + " any public key that the token shows: correct `public_key`, `label` or `id`"
                             : "the token shows no public key for the key " + name(session, key)
-                                    + ": write it into `public_key`, as 64 hexadecimal digits");
+                                    + ": write it into `public_key`, as " + 2 * type.publicKeyBytes()
+                                    + " hexadecimal digits");
         }
 
-        private static Proof proof(Pkcs11Session session, long key) throws KeyUnusableException, CryptokiException {
+        /** Asks before the key signs: not every module survives a mechanism that does not fit the key. */
+        private static void requireCurve(Pkcs11Session session, long key, KeyType type)
+                throws KeyUnusableException, CryptokiException {
+            Optional<Curve> curve;
             try {
-                return proof(session, key, Cryptoki.EDDSA);
+                curve = session.attribute(key, Attribute.EC_PARAMS).flatMap(Curve::of);
+            } catch (CryptokiException notShown) {
+                // The first signature shows whether the key fits.
+                return;
+            }
+            if (curve.isPresent() && curve.get() != Curve.of(type)) {
+                throw new KeyUnusableException(noSignature(session, key, type) + "it is on the curve "
+                        + curve.get().label + ", and `algorithm` is \"" + type + "\"; " + curve.get().advice());
+            }
+        }
+
+        private static Proof proof(Pkcs11Session session, long key, KeyType type, byte[] input)
+                throws KeyUnusableException, CryptokiException {
+            try {
+                return proof(session, key, type.onSecp256k1() ? Cryptoki.ECDSA : Cryptoki.EDDSA, input);
             } catch (CryptokiException e) {
-                if (e.value() == ReturnValue.MECHANISM_INVALID) {
+                if (type == KeyType.ED25519 && e.value() == ReturnValue.MECHANISM_INVALID) {
                     try {
-                        return proof(session, key, Cryptoki.EDDSA_OF_LUNA);
+                        return proof(session, key, Cryptoki.EDDSA_OF_LUNA, input);
                     } catch (CryptokiException notLuna) {
                         // The first answer says more.
                     }
                 }
                 // Not every module says so if the key is of another type.
-                throw new KeyUnusableException(
-                        "the key " + name(session, key) + " gives no Ed25519 signature: " + e.getMessage(), e);
+                throw new KeyUnusableException(noSignature(session, key, type) + e.getMessage(), e);
             }
         }
 
-        private static Proof proof(Pkcs11Session session, long key, long mechanism) throws CryptokiException {
-            return new Proof(
-                    mechanism, ByteString.copyFrom(session.sign(mechanism, key, VerifiedKey.SELF_TEST.toByteArray())));
+        private static Proof proof(Pkcs11Session session, long key, long mechanism, byte[] input)
+                throws CryptokiException {
+            return new Proof(mechanism, ByteString.copyFrom(session.sign(mechanism, key, input)));
+        }
+
+        private static String noSignature(Pkcs11Session session, long key, KeyType type) throws CryptokiException {
+            return "the key " + name(session, key) + " gives no " + Curve.of(type).label + " signature: ";
         }
 
         private static long privateKey(Pkcs11Session session, Pkcs11Settings settings)
@@ -250,35 +293,90 @@ public final class Pkcs11Device implements KeyDevice {
         }
 
         /** The public keys that may belong to the private key: of the objects with the same id, and of itself. */
-        private static Set<ConsensusPublicKey> shown(Pkcs11Session session, long key) throws CryptokiException {
+        private static Set<ConsensusPublicKey> shown(Pkcs11Session session, long key, KeyType type)
+                throws CryptokiException {
             List<Attribute> same = new ArrayList<>(List.of(Attribute.ofClass(Attribute.PUBLIC_KEY)));
             session.attribute(key, Attribute.ID).ifPresent(id -> same.add(new Attribute(Attribute.ID, id)));
             List<Long> objects = new ArrayList<>(session.find(same));
             objects.add(key);
             Set<ConsensusPublicKey> keys = new LinkedHashSet<>();
             for (long object : objects) {
-                for (long type : List.of(Attribute.EC_POINT, Attribute.PUBLIC_KEY_INFO)) {
-                    Optional<ConsensusPublicKey> shown =
-                            session.attribute(object, type).flatMap(PublicKeyForms::read);
-                    shown.ifPresent(keys::add);
+                for (long attribute : List.of(Attribute.EC_POINT, Attribute.PUBLIC_KEY_INFO)) {
+                    session.attribute(object, attribute)
+                            .flatMap(shown -> PublicKeyForms.read(type, shown))
+                            .ifPresent(keys::add);
                 }
             }
             return keys;
         }
     }
 
-    /** Ed25519 public keys as devices show them. The standard changed its mind, and its makers read it differently. */
+    /** The curves that keys in devices usually have. */
+    private enum Curve {
+        ED25519("Ed25519", "06032b6570", "130c656477617264733235353139"),
+        SECP256K1("secp256k1", "06052b8104000a"),
+        P256("P-256", "06082a8648ce3d030107"),
+        P384("P-384", "06052b81040022"),
+        P521("P-521", "06052b81040023");
+
+        private final String label;
+        private final String parameters;
+
+        /** @param parameters its forms in {@code CKA_EC_PARAMS}: an object identifier or a name, in DER */
+        Curve(String label, String... parameters) {
+            this.label = label;
+            this.parameters = String.join("|", parameters);
+        }
+
+        static Curve of(KeyType type) {
+            return type.onSecp256k1() ? SECP256K1 : ED25519;
+        }
+
+        /** Empty for another curve, and for one that is given by its numbers. */
+        static Optional<Curve> of(byte[] shown) {
+            String hex = HexFormat.of().formatHex(shown);
+            return Stream.of(values())
+                    .filter(curve -> hex.matches(curve.parameters))
+                    .findFirst();
+        }
+
+        /** What to do if a key has this curve, and another one is configured. */
+        String advice() {
+            return switch (this) {
+                case ED25519 -> "remove `algorithm`, or name another key";
+                case SECP256K1 -> DeviceEcdsa.SET_ALGORITHM;
+                case P256, P384, P521 -> "no validator key has that curve: name another key";
+            };
+        }
+    }
+
+    /** Public keys as devices show them. The standard changed its mind, and its makers read it differently. */
     static final class PublicKeyForms {
-        /** What stands before the 32 bytes: nothing, an octet string, a bit string, or a SubjectPublicKeyInfo. */
+        /** What stands before the 32 bytes of Ed25519: nothing, an octet string, a bit string, or a SubjectPublicKeyInfo. */
         private static final ByteString[] PREFIXES = Stream.of("", "0420", "032100", "302a300506032b6570032100")
                 .map(hex -> ByteString.copyFrom(HexFormat.of().parseHex(hex)))
                 .toArray(ByteString[]::new);
 
+        private static final byte OCTET_STRING = 4;
+
         private PublicKeyForms() {}
 
         /** Empty for the key of another type. */
-        static Optional<ConsensusPublicKey> read(byte[] shown) {
+        static Optional<ConsensusPublicKey> read(KeyType type, byte[] shown) {
             ByteString bytes = ByteString.copyFrom(shown);
+            return type.onSecp256k1() ? secp256k1(type, bytes) : ed25519(bytes);
+        }
+
+        /** A point, compressed or not: bare, in an octet string, or in a SubjectPublicKeyInfo. */
+        private static Optional<ConsensusPublicKey> secp256k1(KeyType type, ByteString bytes) {
+            boolean wrapped = bytes.size() > 2 && bytes.byteAt(0) == OCTET_STRING && bytes.byteAt(1) == bytes.size() - 2;
+            // An uncompressed point also begins with 4, so it is tried first.
+            return Secp256k1.ofPoint(type, bytes.toByteArray())
+                    .or(() -> wrapped ? Secp256k1.ofPoint(type, bytes.substring(2).toByteArray()) : Optional.empty())
+                    .or(() -> DeviceEcdsa.ofKeyInfo(type, bytes));
+        }
+
+        private static Optional<ConsensusPublicKey> ed25519(ByteString bytes) {
             for (ByteString prefix : PREFIXES) {
                 if (bytes.startsWith(prefix) && bytes.size() == prefix.size() + KeyType.ED25519.publicKeyBytes()) {
                     return Optional.of(new ConsensusPublicKey(KeyType.ED25519, bytes.substring(prefix.size())));

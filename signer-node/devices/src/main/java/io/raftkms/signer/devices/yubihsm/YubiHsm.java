@@ -119,8 +119,8 @@ public final class YubiHsm implements AutoCloseable {
         }
         if (answer.length != 1 + KeyType.ED25519.publicKeyBytes() || answer[0] != ED25519) {
             throw new KeyUnusableException("key " + key + " of " + session
-                    + " is no Ed25519 key, so it cannot sign for a validator: correct key, or make one with"
-                    + " `raftkms yubihsm keys generate`");
+                    + " is no Ed25519 key, and this provider supports no other type: correct key, or make one"
+                    + " with `raftkms yubihsm keys generate`");
         }
         return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(answer, 1, answer.length - 1));
     }

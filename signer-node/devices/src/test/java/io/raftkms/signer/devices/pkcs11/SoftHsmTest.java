@@ -14,6 +14,7 @@ import io.raftkms.signer.config.KeySettings.KeyUse;
 import io.raftkms.signer.config.KeySettings.Pkcs11Settings;
 import io.raftkms.signer.devices.DeviceConsensusKey;
 import io.raftkms.signer.devices.DeviceNotes;
+import io.raftkms.signer.devices.EcdsaKey;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ProcessGroups;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -26,12 +27,16 @@ import java.security.KeyPairGenerator;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A real PKCS#11 module: SoftHSM 2. */
 class SoftHsmTest {
@@ -51,6 +56,7 @@ class SoftHsmTest {
         hsm = new SoftHsm(library.get(), directory);
         hsm.generate("EC:edwards25519", "generated", 1);
         hsm.generate("EC:prime256v1", "another type", 3);
+        hsm.load(EcdsaKey.pem(), "secp256k1", 5);
         KeyPair pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
         hsm.load(
                 "-----BEGIN PRIVATE KEY-----\n"
@@ -64,8 +70,16 @@ class SoftHsmTest {
     }
 
     private static Pkcs11Device device(Path library, String token, String label, Path pin) {
+        return device(library, token, label, pin, KeyType.ED25519);
+    }
+
+    private static Pkcs11Device device(String label, KeyType type) {
+        return device(hsm.library, SoftHsm.TOKEN, label, hsm.pinFile, type);
+    }
+
+    private static Pkcs11Device device(Path library, String token, String label, Path pin, KeyType type) {
         Pkcs11Settings settings = new Pkcs11Settings(
-                new KeyUse("k", List.of("c-1"), Optional.empty()),
+                new KeyUse("k", List.of("c-1"), type, Optional.empty()),
                 library,
                 token,
                 Optional.of(label),
@@ -108,6 +122,36 @@ class SoftHsmTest {
     @Test
     void keyOfAnotherTypeIsRefused() {
         assertThat(refusal(device("another type"))).contains("\"another type\" (id 03) gives no Ed25519 signature");
+    }
+
+    /** The nonces are random: half of the token's signatures have the larger s, and half need each recovery byte. */
+    @ParameterizedTest
+    @EnumSource(names = "SECP256K1.*", mode = EnumSource.Mode.MATCH_ALL)
+    void signsWithAnImportedKeyOnSecp256k1(KeyType type) throws Exception {
+        try (Pkcs11Device device = device("secp256k1", type)) {
+            assertThat(device.open()).isEqualTo(EcdsaKey.publicKey(type));
+
+            Set<ByteString> signatures = new HashSet<>();
+            for (int i = 0; i < 48; i++) {
+                signatures.add(device.sign(BYTES));
+            }
+            assertThat(signatures).hasSize(48).allSatisfy(signature -> EcdsaKey.assertSigned(type, BYTES, signature));
+            assertThat(device.traits().deterministic()).isFalse();
+            if (type != KeyType.SECP256K1) {
+                assertThat(signatures).extracting(one -> one.byteAt(64)).contains((byte) 0, (byte) 1);
+            }
+            ByteString large = ByteString.copyFrom(new byte[1 << 20]);
+            EcdsaKey.assertSigned(type, large, device.sign(large));
+        }
+    }
+
+    @Test
+    void curveThatDoesNotFitTheAlgorithmIsNamed() {
+        assertThat(refusal(device("secp256k1")))
+                .contains("it is on the curve secp256k1", "set `algorithm`", "\"secp256k1eth\"");
+        assertThat(refusal(device("generated", KeyType.SECP256K1_ETH)))
+                .contains("gives no secp256k1 signature: it is on the curve Ed25519", "remove `algorithm`");
+        assertThat(refusal(device("another type", KeyType.SECP256K1))).contains("it is on the curve P-256");
     }
 
     @Test
