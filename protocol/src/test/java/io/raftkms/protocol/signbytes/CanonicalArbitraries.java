@@ -62,14 +62,19 @@ public final class CanonicalArbitraries {
                 .as(Proposal::new);
     }
 
-    static Arbitrary<CanonicalMessage> messages() {
+    /** In the forms of upstream and of forks. */
+    public static Arbitrary<CanonicalMessage> messages() {
         Arbitrary<CanonicalMessage> votes = ofChain(votes(), chain -> vote -> CanonicalVote.of(chain, vote));
         Arbitrary<CanonicalMessage> proposals =
                 ofChain(proposals(), chain -> proposal -> CanonicalProposal.of(chain, proposal));
         Arbitrary<CanonicalMessage> extensions = Combinators.combine(
                         bytes(0, 300), Arbitraries.longs(), Arbitraries.longs(), chainIds())
                 .as(CanonicalExtension::new);
-        return Arbitraries.oneOf(votes, proposals, extensions);
+        Arbitrary<CanonicalMessage> undated = ofChain(votes(), chain -> vote -> CanonicalVote.of(chain, vote.undated()));
+        Arbitrary<CanonicalMessage> withBlobs = ofChain(
+                Combinators.combine(proposals(), blockIds()).as(Proposal::withBlobId),
+                chain -> proposal -> CanonicalProposal.of(chain, proposal));
+        return Arbitraries.oneOf(votes, proposals, extensions, undated, withBlobs);
     }
 
     private static <T> Arbitrary<CanonicalMessage> ofChain(

@@ -1,16 +1,22 @@
 package io.raftkms.signer.fuzz;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.noise.NoiseDoor;
 import io.raftkms.protocol.privval.DelimitedReader;
 import io.raftkms.protocol.privval.MessageLengthException;
-import io.raftkms.protocol.privval.ReplyCodec;
-import io.raftkms.protocol.privval.RequestCodec;
+import io.raftkms.protocol.privval.PrivvalRequest;
+import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
+import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
 import io.raftkms.protocol.privval.RequestLimits;
 import io.raftkms.protocol.privval.UndecodableMessageException;
+import io.raftkms.protocol.privval.Voter;
 import io.raftkms.protocol.secretconnection.HandshakeDoor;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.signer.service.rpc.NodeAnswerDoor;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 
 /** Decoders of messages from a validator node, or from anyone who answers in its place. */
 final class ValidatorNodeDecoders {
@@ -63,11 +69,17 @@ final class ValidatorNodeDecoders {
                         "protocol.privval.RequestCodec",
                         "protocol.privval.Envelope",
                         "protocol.privval.RequestLimits",
-                        "protocol.privval.CelestiaPayload"),
+                        "protocol.privval.CelestiaPayload",
+                        "protocol.privval.Fields",
+                        "protocol.privval.Voter",
+                        "protocol.network.Berachain",
+                        "protocol.network.Celestia",
+                        "protocol.network.Greenfield",
+                        "protocol.network.Polygon"),
                 Decoder.of(
                         "reply",
                         "a signer, read by the simulated validator node",
-                        bytes -> Refusal.orResult(UndecodableMessageException.class, () -> ReplyCodec.decode(bytes)),
+                        ValidatorNodeDecoders::reply,
                         "protocol.privval.ReplyCodec"),
                 Decoder.of(
                         "nodeAnswer",
@@ -78,7 +90,32 @@ final class ValidatorNodeDecoders {
     }
 
     private static void request(byte[] bytes) throws Exception {
-        Refusal.orResult(UndecodableMessageException.class, () -> RequestLimits.violation(RequestCodec.decode(bytes)));
+        for (Network network : Network.all()) {
+            Refusal.orResult(UndecodableMessageException.class, () -> request(network, bytes));
+        }
+    }
+
+    /** Reads a request as a link with this setting does. Whatever passes besides votes must be no sign bytes. */
+    private static Voter request(Network network, byte[] bytes) throws UndecodableMessageException {
+        PrivvalRequest message = network.decode(bytes);
+        PrivvalRequest request = Network.ofMessage(message).orElse(network).read(message, "chain-1");
+        if (RequestLimits.violation(request).or(() -> network.violation(request)).isEmpty()) {
+            Optional<SignRawBytes> raw = request instanceof SignVote vote
+                    ? network.secondExtension(vote)
+                    : Optional.of(request).filter(SignRawBytes.class::isInstance).map(SignRawBytes.class::cast);
+            if (raw.map(network::signBytes).flatMap(CanonicalMessage::parse).isPresent()) {
+                throw new IllegalStateException(network.title() + " allows sign bytes as raw bytes");
+            }
+        }
+        return request instanceof SignVote ? Voter.of(bytes) : Voter.NONE;
+    }
+
+    private static void reply(byte[] bytes) throws Exception {
+        for (Network network : Network.all()) {
+            Refusal.orResult(
+                    UndecodableMessageException.class,
+                    () -> network.node().decode(new PrivvalRequest.Ping(), ByteString.EMPTY, bytes));
+        }
     }
 
     private static void frames(byte[] bytes) throws Exception {

@@ -10,9 +10,12 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.FakeMember;
@@ -32,6 +35,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -121,6 +127,26 @@ class LedgerCommandsTest {
                 .join();
 
         assertThat(((Command.Enrol) member.lastSubmitted().command()).key()).isEqualTo(SECOND);
+    }
+
+    @Test
+    void firstStateFileMayHaveAVoteWithoutATime() {
+        answerVersions(4, 4);
+        ByteString vote = new CanonicalVote(Step.PREVOTE.messageType(), 5, 0, BlockId.NIL, Instant.EPOCH, "chain-1")
+                .undated()
+                .signBytes();
+        ByteString signature = new RecordedKey(1).sign(vote, Duration.ZERO).join();
+        byte[] file = "{\"height\":\"5\",\"round\":0,\"step\":2,\"signature\":\"%s\",\"signbytes\":\"%s\"}"
+                .formatted(
+                        Base64.getEncoder().encodeToString(signature.toByteArray()),
+                        HexFormat.of().withUpperCase().formatHex(vote.toByteArray()))
+                .getBytes(StandardCharsets.UTF_8);
+
+        commands.importState(new ImportRequest("chain-1", null, file, false, false, false))
+                .join();
+
+        assertThat(member.ledger().key(FIRST).map(KeyState::enrolment))
+                .contains(new Enrolment.Floor(new HeightRoundStep(5, 0, Step.PREVOTE), Optional.of(vote)));
     }
 
     /** A new cluster needs no extra step for such a key. */

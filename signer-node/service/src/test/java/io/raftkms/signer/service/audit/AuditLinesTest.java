@@ -168,6 +168,22 @@ class AuditLinesTest {
     }
 
     @Test
+    void checkpointIsRecordedInFullAndLongRawBytesByTheirHash() throws Exception {
+        ByteString checkpoint = ByteString.fromHex("01" + "00".repeat(191) + "ff");
+        ByteString block = ByteString.copyFrom(new byte[1000]);
+
+        log.decidedRawBytes(
+                KEY, NODE, new PrivvalRequest.SignRawBytes("chain-1", checkpoint, "checkpoint"), Optional.empty());
+        log.decidedRawBytes(
+                KEY, NODE, new PrivvalRequest.SignRawBytes("chain-1", block, "compactBlock"), Optional.empty());
+
+        assertThat(lines("local"))
+                .allMatch(line -> line.has("sha256"))
+                .extracting(line -> line.path("raw_bytes").asText())
+                .containsExactly(AuditEvents.hex(checkpoint), "");
+    }
+
+    @Test
     void signatureOverRawBytesIsRecordedByTheLeaderAndAtTheLink() throws Exception {
         PrivvalRequest.SignRawBytes asked =
                 new PrivvalRequest.SignRawBytes("chain-1", ByteString.copyFromUtf8("abc"), "compactBlock");

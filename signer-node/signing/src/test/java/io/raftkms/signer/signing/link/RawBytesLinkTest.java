@@ -11,6 +11,7 @@ import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.Dialer.Transport;
 import io.raftkms.signer.simulator.SimulatedValidator;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,6 +23,7 @@ class RawBytesLinkTest {
     private static final PrivvalRequest.SignRawBytes ASKED = Requests.compactBlock();
 
     private final LinkFixture fixture = new LinkFixture();
+    private ValidatorLinks links;
 
     @AfterEach
     void close() throws Exception {
@@ -77,10 +79,27 @@ class RawBytesLinkTest {
                         error -> assertThat(error.description()).contains("raw_bytes = true"));
     }
 
+    @Test
+    void reportOfTheLinkKeepsTheNetworkWhileVotesAreSigned() throws Exception {
+        SimulatedValidator node = linked(false);
+
+        node.ask(ASKED);
+        assertThat(node.ask(Requests.request(Requests.prevote(1)))).isInstanceOf(PrivvalReply.SignedVote.class);
+
+        LinkReasons reasons = LinkReasons.of(links.status().get(0), Instant.now());
+        assertThat(List.of(reasons, reasons.withoutFailures(), reasons.filtered(text -> text)))
+                .extracting(LinkReasons::network)
+                .containsOnly("celestia");
+        assertThat(new LinkReasons(null, null, null, null, "not a network")
+                        .filtered(text -> text)
+                        .network())
+                .isNull();
+    }
+
     private SimulatedValidator linked(boolean rawBytes) throws Exception {
         SimulatedValidator node = fixture.node(LinkFixture.tcp("node"));
         LinkSettings plain = fixture.link("node", LinkFixture.address(node.address(), Optional.empty()), LinkMode.ALL);
-        fixture.member(
+        links = fixture.member(
                 Transport.available(),
                 fixture.signatures,
                 List.of(new LinkSettings(
