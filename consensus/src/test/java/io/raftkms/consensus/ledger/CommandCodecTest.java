@@ -195,7 +195,7 @@ class CommandCodecTest {
         EntryRecord.Builder step = known.toBuilder();
         step.getReserveBuilder().getReservationBuilder().getAtBuilder().setStep(4);
         EntryRecord.Builder keyType = known.toBuilder();
-        keyType.getReserveBuilder().getKeyBuilder().setKeyType(5);
+        keyType.getReserveBuilder().getKeyBuilder().setKeyType(99);
         EntryRecord.Builder keyLength = known.toBuilder();
         keyLength
                 .getReserveBuilder()
@@ -206,7 +206,7 @@ class CommandCodecTest {
         assertUnknown(height, "not negative");
         assertUnknown(round, "not negative");
         assertUnknown(step, "step must be 0 to 3");
-        assertUnknown(keyType, "unknown key type 5");
+        assertUnknown(keyType, "unknown key type 99");
         assertUnknown(keyLength, "32 bytes");
         assertUnknown(start, "where the key begins");
     }

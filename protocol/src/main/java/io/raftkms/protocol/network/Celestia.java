@@ -86,6 +86,7 @@ record Celestia() implements Network {
     public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
         return SignBytes.fieldsOfCelestiaRawBytes(signBytes)
                 .flatMap(fields -> RequestCodec.celestia(new RawBytes(fields)))
+                .filter(request -> !request.rawBytes().isEmpty() && !request.uniqueId().isEmpty())
                 .filter(request -> request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
     }
 

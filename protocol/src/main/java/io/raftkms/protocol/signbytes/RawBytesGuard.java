@@ -42,7 +42,7 @@ public final class RawBytesGuard {
             return false;
         }
         return CanonicalMessage.parse(bytes).isPresent()
-                || (FIRST_TAGS.contains((int) body.byteAt(0)) && isMessage(body));
+                || (!body.isEmpty() && FIRST_TAGS.contains((int) body.byteAt(0)) && isMessage(body));
     }
 
     /** True if a tolerant decoder could read the bytes as a canonical message; true in case of doubt. */

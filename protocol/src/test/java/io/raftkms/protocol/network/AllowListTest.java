@@ -12,6 +12,7 @@ import io.raftkms.protocol.signbytes.CanonicalArbitraries;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalExtension;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.RawBytesGuard;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -85,6 +86,15 @@ class AllowListTest {
                         .containsExactly(asking);
             }
         }
+    }
+
+    @Example
+    void incompleteBytesAreNeitherSignBytesNorARequest() {
+        assertThat(RawBytesGuard.mayBeSignBytes(ByteString.EMPTY)).isFalse();
+        assertThat(RawBytesGuard.mayBeSignBytes(ByteString.fromHex("8000"))).isFalse();
+        ByteString onlyChainId = ByteString.copyFromUtf8("COMET::RAW_BYTES::SIGN")
+                .concat(withLength(Fields.of(1, ByteString.copyFromUtf8(CHAIN))));
+        assertThat(new Celestia().requestOf(CHAIN, onlyChainId)).isEmpty();
     }
 
     @Example
