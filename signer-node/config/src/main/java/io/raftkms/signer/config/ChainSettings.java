@@ -54,7 +54,7 @@ public record ChainSettings(
             ValueTypes.bool(),
             false,
             "Must be `true` if several `[[validator]]` of this chain share one key: a second node for a validator can"
-                    + " be intended, or be a forgotten one. The cluster gives all of them the same signature.");
+                    + " be intended, or be a forgotten one. The cluster signs the same bytes for all of them.");
     static final Key<Network> NETWORK = Key.unset(
             "network",
             ValueTypes.text(200)
@@ -172,7 +172,8 @@ public record ChainSettings(
 
     /** The bech32 prefix of the chain's consensus addresses; empty if it is unknown. */
     public Optional<String> addressPrefix() {
-        return namedPrefix.or(() -> AddressPrefix.of(keyFormat)).or(() -> AddressPrefix.ofChainId(id));
+        return namedPrefix.or(() -> AddressPrefix.of(keyFormat)).or(() -> AddressPrefix.ofChainId(id))
+                .or(() -> network().addressPrefix(id));
     }
 
     static Optional<ChainSettings> read(Section section) {

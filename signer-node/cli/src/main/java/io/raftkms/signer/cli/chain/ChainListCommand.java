@@ -48,9 +48,13 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
             out.println("The cluster has no chain. `raftkms chain add --help` shows how to add one.");
             return;
         }
-        Table table = new Table("%-5s  %-5s  %-10s  %-6s  %s", "CHAIN", "STATE", "DEFINED IN", "KEY ON", "NODES");
+        boolean anyAddress = result.chains().stream().anyMatch(chain -> !addresses(chain).isEmpty());
+        Table table = new Table(
+                "%-5s  %-5s  %-10s  %-6s  %-5s  %s",
+                "CHAIN", "STATE", "DEFINED IN", "KEY ON", "NODES", anyAddress ? "ADDRESS" : "");
         for (ChainView chain : result.chains()) {
-            table.row(chain.chainId(), chain.label(), chain.definedIn(), cell(chain.withKey()), cell(nodes(chain)));
+            table.row(chain.chainId(), chain.label(), chain.definedIn(), cell(chain.withKey()), cell(nodes(chain)),
+                    anyAddress ? cell(addresses(chain)) : "");
         }
         table.print(out);
         result.chains().stream()
@@ -61,6 +65,10 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
                 .flatMap(chain -> chain.unreachable().stream())
                 .distinct()
                 .forEach(member -> out.println("Member " + member + " does not answer, so its keys are unknown."));
+    }
+
+    private static List<String> addresses(ChainView chain) {
+        return chain.status() == null ? List.of() : chain.status().bech32Addresses();
     }
 
     /** A chain can have nodes that only the files of members and relays name. */

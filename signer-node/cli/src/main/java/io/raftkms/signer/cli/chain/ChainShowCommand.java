@@ -10,6 +10,7 @@ import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.report.ChainStatus;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -62,6 +63,10 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
         out.println(chain.chainId() + ": " + chain.label());
         Table table = new Table("  %-7s  %s");
         if (chain.status() != null) {
+            for (ChainStatus.Address address : chain.status().addresses()) {
+                addRow(table, "address", address.hex() + (address.bech32() == null ? "" : ", " + address.bech32()));
+            }
+            addRow(table, "network", chain.status().network());
             addRow(table, "position", chain.status().position());
             addRow(table, "cause", chain.status().cause());
             addRow(table, "to do", chain.status().next());

@@ -8,7 +8,9 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.storage.Identity;
 import io.raftkms.consensus.tls.MemberTls;
+import io.raftkms.protocol.Bls12381;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.SecretSeed;
@@ -124,6 +126,10 @@ public final class ConfiguredFiles {
         }
         try (SecretSeed seed = stores.read(file)) {
             wholeKeys.put(seed.publicKey(), file.name());
+            if (seed.publicKey().type() == KeyType.BLS12_381) {
+                Bls12381.slownessWarning()
+                        .ifPresent(text -> warnings.add(new Warning(text, "see \"BLS keys\" in docs/performance.md")));
+            }
         } catch (KeyFaultException e) {
             if (e.fault() == MessageCode.KEY_MISSING) {
                 faults.add(Failure.of(

@@ -47,6 +47,7 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
         }
         named.filter(Network::needsSetting).ifPresent(one -> notes.add("The chain has " + NetworkSetting.line(one) + "."));
         Optional<Network> network = named.or(() -> shown);
+        network.flatMap(Network::caveat).ifPresent(notes::add);
         return new NetworkChoice(network, List.copyOf(notes));
     }
 }

@@ -29,7 +29,7 @@ public final class ThresholdOptions {
             names = "--public-key",
             paramLabel = "KEY",
             description =
-                    "With --threshold: the key's public key, in hexadecimal or base64. Each home gets a share file"
+                    "With --threshold: the key's public key, in hexadecimal, base64 or JSON. Each home gets a share file"
                             + " without a share, which `softsign import` fills on the member's own host.")
     private String publicKey;
 

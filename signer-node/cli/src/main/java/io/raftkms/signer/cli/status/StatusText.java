@@ -16,6 +16,7 @@ import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +51,7 @@ final class StatusText {
         lines.add("");
         lines.addAll(links(chains));
         lines.add("");
-        lines.addAll(keys(report.keys()));
+        lines.addAll(keys(report.keys(), chains));
         addShares(report, lines);
         return lines;
     }
@@ -64,7 +65,7 @@ final class StatusText {
         lines.add("");
         lines.addAll(keys(report.keys().stream()
                 .filter(key -> key.chainId().equals(chain.chainId()))
-                .toList()));
+                .toList(), List.of(chain)));
         return lines;
     }
 
@@ -155,11 +156,17 @@ final class StatusText {
         return links.lines();
     }
 
-    private static List<String> keys(List<KeyReport> all) {
-        Table keys = new Table("%-16s %-10s %-41s %-18s %s", "KEY OF", "STATE", "ADDRESS", "MARK", "");
+    private static List<String> keys(List<KeyReport> all, List<ChainStatus> chains) {
+        Map<List<String>, String> bech32 = new HashMap<>();
+        chains.forEach(chain -> chain.addresses().stream()
+                .filter(address -> address.bech32() != null)
+                .forEach(address -> bech32.put(List.of(chain.chainId(), address.hex()), address.bech32())));
+        Table keys = new Table(
+                "%-16s %-10s %-41s %-18s %s", "KEY OF", "STATE", "ADDRESS", "MARK", bech32.isEmpty() ? "" : "IN EXPLORERS");
         for (KeyReport key : all) {
             String note = key.pausedFrom() == null ? "" : "from height " + key.pausedFrom() + " on";
-            keys.row(key.chainId(), key.state(), key.address(), Text.mark(key.mark()), note);
+            String shown = bech32.getOrDefault(List.of(key.chainId(), key.address()), "");
+            keys.row(key.chainId(), key.state(), key.address(), Text.mark(key.mark()), (shown + " " + note).strip());
         }
         return keys.lines();
     }

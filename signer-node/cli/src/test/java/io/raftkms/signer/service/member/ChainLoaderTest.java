@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.signer.config.ChainSettings;
@@ -104,6 +105,19 @@ class ChainLoaderTest {
         stores.files().create(pushedFile(seed), seed);
 
         assertThat(loader.changed(before, copy(), Set.of(), true, stores).ids()).containsExactly(key);
+    }
+
+    @Test
+    void keyWithTheSameBytesAndAnotherTypeIsNamedAndNotUsed() throws Exception {
+        SecretSeed seed = SecretSeed.random(KeyType.SECP256K1, random);
+        stores.files().create(home.resolve("own.key"), seed);
+        define("eth", new ConsensusPublicKey(KeyType.SECP256K1_ETH, seed.publicKey().bytes()), List.of());
+
+        LoadedChains loaded = loader.first(
+                file("[[providers.softsign]]\npath = \"own.key\"\nkey_format = \"json\""), copy(), stores);
+
+        assertThat(loaded.ids()).isEmpty();
+        assertThat(loaded.facts().get(0).fault()).contains("algorithm = \"secp256k1eth\"");
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey;
@@ -243,11 +244,11 @@ final class ChainLoader {
         private DefinedKey keyOf(ChainDefinition chain) {
             KeyId id = chain.key();
             Optional<VerifiedKey> known =
-                    file.ring().withPublicKey(id.publicKey()).or(() -> among(byPublicKey, id));
+                    file.ring().withPublicKey(id.publicKey()).or(() -> among(byId, id));
             if (known.isPresent()) {
                 return new DefinedKey(id, known, Optional.empty());
             }
-            Optional<VerifiedKey> open = before.flatMap(old -> among(old.byPublicKey(), id));
+            Optional<VerifiedKey> open = before.flatMap(old -> among(old.byId(), id));
             try {
                 Optional<KeySettings> pushed = PushedKeys.settingsOf(file.configuration(), secrets, chain);
                 if (pushed.isPresent()) {
@@ -257,16 +258,31 @@ final class ChainLoader {
                 Optional<VerifiedKey> kept = open.filter(key ->
                         stamps.containsKey(key) || !file.ring().unopened().isEmpty());
                 return new DefinedKey(
-                        id, kept, kept.map(key -> "the key is only in memory, and is gone after a restart"));
+                        id, kept, kept.map(key -> "the key is only in memory, and is gone after a restart")
+                                .or(() -> withOtherType(id.publicKey())));
             } catch (KeyFaultException e) {
                 return new DefinedKey(id, open, Optional.of(sentence(e)));
             }
         }
 
-        /** Keys of two types can have the same bytes. */
-        private static Optional<VerifiedKey> among(Map<ByteString, VerifiedKey> keys, KeyId id) {
-            return Optional.ofNullable(keys.get(id.publicKey().bytes()))
-                    .filter(key -> key.publicKey().equals(id.publicKey()));
+        /** On any chain. Keys of two types can have the same bytes, so the type counts too. */
+        private static Optional<VerifiedKey> among(Map<KeyId, VerifiedKey> keys, KeyId id) {
+            return keys.values().stream()
+                    .filter(key -> key.publicKey().equals(id.publicKey()))
+                    .findFirst();
+        }
+
+        /** A device knows only the curve of a key, so its table can name the wrong type. */
+        private Optional<String> withOtherType(ConsensusPublicKey wanted) {
+            return file.ring().keys().stream()
+                    .map(VerifiedKey::publicKey)
+                    .filter(own -> wanted.type().onSecp256k1() && own.type().onSecp256k1())
+                    .filter(own -> Secp256k1.ofPoint(wanted.type(), own.bytes().toByteArray())
+                            .equals(Optional.of(wanted)))
+                    .findFirst()
+                    .map(own -> "this member has the chain's key with the type " + own.type().wireName()
+                            + "; for a device, set algorithm = \"" + wanted.type().wireName()
+                            + "\" in its table under [providers], and reload");
         }
 
         private VerifiedKey open(KeySettings pushed, KeyId id, Optional<VerifiedKey> open) throws KeyFaultException {

@@ -134,7 +134,9 @@ final class RelayCalls {
                 .toList();
         remember(caller, said, allowed, tooOldFor);
         // An older relay does not read the chains. Without a key it does not dial.
-        tooOldFor.forEach(served::remove);
+        shown.stream()
+                .filter(key -> !said.servesVotes(networks.apply(key.chainId()), key))
+                .forEach(key -> served.remove(key.chainId()));
         chains.stream().filter(chain -> !chain.active()).forEach(chain -> served.remove(chain.id()));
         return new ToRelay(
                 self,

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
@@ -113,6 +114,21 @@ record ChainEvidence(
     List<KeyReport> unsealed() {
         return keys.stream()
                 .filter(key -> !key.state().equals(KeyReport.SEALED))
+                .toList();
+    }
+
+    /** The unsealed keys or, without any, those that members have. Leaves out a type that only a newer release knows. */
+    List<ConsensusPublicKey> publicKeys() {
+        Stream<String> texts = unsealed().isEmpty()
+                ? held.stream().map(own -> own.key().publicKey()).distinct()
+                : unsealed().stream().map(KeyReport::publicKey);
+        return texts.flatMap(text -> {
+                    try {
+                        return Stream.of(ConsensusPublicKey.ofHex(text));
+                    } catch (IllegalArgumentException unknownType) {
+                        return Stream.empty();
+                    }
+                })
                 .toList();
     }
 

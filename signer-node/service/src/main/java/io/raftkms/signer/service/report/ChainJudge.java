@@ -1,6 +1,8 @@
 package io.raftkms.signer.service.report;
 
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
+import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
@@ -21,12 +23,15 @@ import java.util.Optional;
  * <tr><td>the key is sealed, or no member has the chain<td>{@link KeyTroubles#retired}
  * <tr><td>this member hears no leader<td>no leader, unless the links of the others show signatures or refusals
  * <tr><td>the chain is prepared, or its key is not enrolled, paused or unusable<td>{@link KeyTroubles#find}
+ * <tr><td>the network is not served, and no request is refused for another reason<td>{@link NetworkTroubles}
  * <tr><td>RPC shows the validator outside the set<td>not in the validator set
  * <tr><td>the last request was refused, or the last ones got no answer<td>{@link RequestTroubles}
  * <tr><td>no node is connected<td>{@link NodeTroubles#absent}
+ * <tr><td>RPC shows no new block, and the node does not count the signed votes<td>missing from the commits
  * <tr><td>RPC shows no new block<td>chain halted
  * <tr><td>RPC shows that signed votes are missing<td>missing from the commits
  * <tr><td>RPC shows that votes are missing which were not signed<td>waiting for its node
+ * <tr><td>RPC shows that signed proposals do not become blocks<td>missing from the commits
  * <tr><td>a connected node's last request was signed in the last three minutes<td>signing
  * <tr><td>the mark is unconfirmed<td>mark unconfirmed
  * <tr><td>otherwise<td>{@link NodeTroubles#idle}
@@ -41,6 +46,7 @@ final class ChainJudge {
     private final KeyTroubles keys;
     private final RequestTroubles requests;
     private final NodeTroubles nodes;
+    private final NetworkTroubles networks;
 
     ChainJudge(ClusterReport report, ChainEvidence chain) {
         this.report = report;
@@ -48,6 +54,7 @@ final class ChainJudge {
         this.keys = new KeyTroubles(report, chain);
         this.requests = new RequestTroubles(report, chain);
         this.nodes = new NodeTroubles(report, chain, requests);
+        this.networks = new NetworkTroubles(report, chain);
     }
 
     /** The lines of all chains, those that need an operator first. A mistyped chain id is a warning, and has no line. */
@@ -87,7 +94,25 @@ final class ChainJudge {
                         .filter(HeldLink::current)
                         .map(HeldLink::row)
                         .toList(),
-                chain.nextKey().orElse(null));
+                chain.nextKey().orElse(null),
+                networks.configured().orElse(null),
+                addresses());
+    }
+
+    /** The asked member's prefix comes first. Older members report none. */
+    private List<ChainStatus.Address> addresses() {
+        Optional<String> prefix = report.answering().stream()
+                .sorted(Comparator.comparing(member -> !member.name().equals(report.self())))
+                .flatMap(member ->
+                        member.facts().chains().traitsOf(chain.id()).map(ChainFacts.Traits::addressPrefix).stream())
+                .filter(AddressPrefix::isValid)
+                .findFirst()
+                .or(() -> AddressPrefix.ofChainId(chain.id()));
+        return chain.publicKeys().stream()
+                .map(ConsensusAddress::of)
+                .map(address -> new ChainStatus.Address(
+                        address.hex(), prefix.map(address::bech32).orElse(null)))
+                .toList();
     }
 
     private Optional<ChainTrouble> trouble() {
@@ -102,18 +127,49 @@ final class ChainJudge {
         if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
             return Optional.of(noLeader);
         }
-        return requests.find().or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
+        return networks.find()
+                .or(requests::find)
+                .or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
     }
 
     private Optional<ChainTrouble> withLeader() {
         Optional<ChainTrouble> request = requests.find();
-        return keys.find()
-                .or(() -> outsideTheSet(request))
+        return keys.find().or(() -> mismatch(request)).or(() -> ofNodeAndChain(request));
+    }
+
+    /**
+     * A mismatch explains most other troubles, even a node that has exited. It can also last while votes are signed, so it
+     * must not hide them: their cause is added, and a refusal for another reason comes first.
+     */
+    private Optional<ChainTrouble> mismatch(Optional<ChainTrouble> request) {
+        // Older members and relays do not know the code of this refusal.
+        if (request.filter(one -> one.state() != ChainState.UNANSWERED)
+                .flatMap(ChainTrouble::reason)
+                .filter(code -> code != ReasonCode.WRONG_NETWORK && code != ReasonCode.UNKNOWN)
+                .isPresent()) {
+            return Optional.empty();
+        }
+        return networks.find().map(mismatch -> ofNodeAndChain(request)
+                .map(also -> new ChainTrouble(
+                        mismatch.state(),
+                        mismatch.canSign() && also.canSign(),
+                        mismatch.reason().or(also::reason),
+                        new NotReady(
+                                mismatch.why().headline(),
+                                mismatch.why().cause() + "; " + also.why().headline(),
+                                mismatch.why().next())))
+                .orElse(mismatch));
+    }
+
+    private Optional<ChainTrouble> ofNodeAndChain(Optional<ChainTrouble> request) {
+        return outsideTheSet(request)
                 .or(() -> request)
                 .or(nodes::absent)
+                .or(this::notCounted)
                 .or(this::halted)
                 .or(this::missing)
                 .or(this::notAsked)
+                .or(this::proposalsLost)
                 .or(() -> chain.signs() ? nodes.ofOneKey() : unconfirmed().or(() -> Optional.of(nodes.idle())));
     }
 
@@ -142,6 +198,42 @@ final class ChainJudge {
                 });
     }
 
+    /** If the chain needs these votes, there is no commit from which they could be missing. */
+    private Optional<ChainTrouble> notCounted() {
+        String headline = "votes of " + chain.id() + " are signed, but the chain does not count them";
+        return chain.haltedAt()
+                .filter(height -> chain.observedKeys().stream().anyMatch(KeyObservation::votesNotCounted))
+                .map(height -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                headline,
+                                headline + ", and is halted at height " + height,
+                                "look for an invalid signature in the node's log; " + ifFork()
+                                        + "; restart the node after the fix")));
+    }
+
+    private Optional<ChainTrouble> proposalsLost() {
+        return chain.observedKeys().stream()
+                .filter(key -> chain.signs() && key.proposalsLostInARow() >= MISSED_IN_A_ROW)
+                .findFirst()
+                .map(key -> ChainTrouble.outside(
+                        ChainState.MISSING_FROM_COMMITS,
+                        new NotReady(
+                                "proposals of " + chain.id() + " are signed, but do not become blocks",
+                                "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
+                                        + " were signed, but did not become blocks",
+                                "look for an invalid or late block in the node's log; " + ifFork()
+                                        + "; this state ends when a proposal becomes a block, or 100 blocks after the"
+                                        + " last lost one")));
+    }
+
+    /** For a fork that neither its key, its id nor its requests show. */
+    private String ifFork() {
+        return "if the chain runs a fork of CometBFT, "
+                + networks.olderHolder().map(holder -> "upgrade " + holder + ", and ").orElse("")
+                + "check its setting network (docs/networks.md)";
+    }
+
     private Optional<ChainTrouble> halted() {
         return chain.haltedAt().map(height -> {
             String headline = "chain " + chain.id() + " is halted at height " + height;
@@ -168,7 +260,7 @@ final class ChainJudge {
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
                                 "check the node's peers, clock and load, because its votes reach the others too late or"
-                                        + " not at all; this measures the signer's part: raftkms doctor -c "
+                                        + " not at all; " + ifFork() + "; this measures the signer's part: raftkms doctor -c "
                                         + ConfigurationPaths.ofSelf(report))));
     }
 

@@ -8,6 +8,8 @@ import java.util.Locale;
  * change it.
  */
 public enum ChainState {
+    /** The chain lacks the setting {@code network} or has a wrong one, or a member or relay is too old for it. */
+    NETWORK_MISMATCH("network mismatch"),
     /** The node's last request was refused. */
     REFUSED("refused"),
     /** The node's last requests got no answer. */
@@ -17,7 +19,7 @@ public enum ChainState {
     MARK_UNCONFIRMED("mark unconfirmed"),
     /** RPC shows that the validator is jailed or inactive. */
     NOT_IN_VALIDATOR_SET("not in the validator set"),
-    /** Votes are signed, and RPC shows that they do not reach the blocks. */
+    /** Votes or proposals are signed, and RPC shows that they do not reach the blocks. */
     MISSING_FROM_COMMITS("missing from the commits"),
     /** No node is connected, or it asks for no votes. */
     WAITING_FOR_NODE("waiting for its node"),

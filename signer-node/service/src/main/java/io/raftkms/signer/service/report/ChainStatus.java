@@ -3,6 +3,7 @@ package io.raftkms.signer.service.report;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A chain's line in the status. The JSON form is final: fields may be added, but never changed or removed.
@@ -20,6 +21,8 @@ import java.util.List;
  * @param next what to do, with the command last; null while the chain signs
  * @param links those of the members and relays that answer
  * @param nextKey the address of the key of a pending rotation; else null, and absent from the JSON
+ * @param network the name in the chain's setting; else null, and absent from the JSON
+ * @param addresses the validator's address for each of the chain's keys
  */
 public record ChainStatus(
         String chainId,
@@ -35,7 +38,21 @@ public record ChainStatus(
         String cause,
         String next,
         List<Link> links,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String nextKey,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String network,
+        List<Address> addresses) {
+    public ChainStatus {
+        addresses = addresses == null ? List.of() : addresses;
+    }
+
+    /**
+     * A consensus address.
+     *
+     * @param hex as nodes show it
+     * @param bech32 as explorers show it; null if the chain's prefix is unknown
+     */
+    public record Address(String hex, String bech32) {}
+
     /**
      * A row of the table of links; {@link LinkFacts} describes the other fields.
      *
@@ -54,6 +71,11 @@ public record ChainStatus(
 
     public ChainState chainState() {
         return ChainState.ofWord(state);
+    }
+
+    /** The addresses as explorers show them; empty if the chain's prefix is unknown. */
+    public List<String> bech32Addresses() {
+        return addresses.stream().map(Address::bech32).filter(Objects::nonNull).toList();
     }
 
     /** Whether a recent vote was signed, and nothing has gone wrong since. */

@@ -112,9 +112,21 @@ public record ClusterReport(
         List<ChainStatus> chains = chains();
         boolean idle =
                 hasDefinedChains() && chains.stream().allMatch(chain -> chain.chainState() == ChainState.PREPARED);
-        return health.healthy() && (idle || chains.stream().anyMatch(ChainStatus::canSign))
+        return health.healthy() && (idle || chains.stream().anyMatch(this::isReady))
                 ? Optional.empty()
                 : Optional.of(ChainSummary.ofNone(this, chains));
+    }
+
+    /**
+     * Released scripts go on with an upgrade only while the first line is READY. So a mismatch under which votes are signed
+     * changes that line only once the upgrade is finalized.
+     */
+    private boolean isReady(ChainStatus chain) {
+        return chain.canSign()
+                && (chain.chainState() != ChainState.NETWORK_MISMATCH
+                        || leading()
+                                .filter(one -> one.facts().chains().confirmations())
+                                .isEmpty());
     }
 
     /** Whether the cluster defines any chain, or did so before its removal. */

@@ -1,6 +1,13 @@
 package io.raftkms.signer.service.report;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import java.time.Instant;
+import java.util.Optional;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.NetworkSetting;
@@ -37,6 +44,15 @@ public record FromRelay(
     public boolean serves(Network network) {
         return !network.needsSetting()
                 || (networks == null ? network.equals(Network.ofRawBytes()) : networks.contains(network.name()));
+    }
+
+    /** Whether the relay passes on votes with this key. One that does not know a network takes its votes for upstream's. */
+    public boolean servesVotes(Network network, KeyId key) {
+        if (serves(network)) {
+            return reads(key.publicKey());
+        }
+        Vote nilPrevote = new Vote(1, 1, 0, BlockId.NIL, Instant.EPOCH, ByteString.EMPTY, true, Optional.empty());
+        return reads(key.publicKey()) && network.fits(new SignVote(key.chainId(), nilPrevote, false), key.publicKey());
     }
 
     /** An older relay drops a member's whole answer, for all of its chains, if it cannot read one key in it. */

@@ -64,7 +64,9 @@ final class RequestTroubles {
         NotReady why = new NotReady(
                 refused + ": " + code.summary(),
                 refused + by + ": " + request.sentence() + silence,
-                ofGuess(request).orElseGet(() -> request.advice(situation(link.holder(), halted))));
+                ofGuess(request)
+                        .or(() -> ofMissingStateFile(code, halted))
+                        .orElseGet(() -> request.advice(situation(link.holder(), halted))));
         return Optional.of(new ChainTrouble(state, !lost, Optional.of(code), why));
     }
 
@@ -85,6 +87,18 @@ final class RequestTroubles {
                 unanswered + ": " + request.sentence(),
                 request.advice(situation(link.holder())));
         return Optional.of(new ChainTrouble(ChainState.UNANSWERED, false, Optional.of(code), why));
+    }
+
+    /** A key that was taken over without a state file cannot be raised onto a halted height. */
+    private Optional<String> ofMissingStateFile(ReasonCode code, OptionalLong halted) {
+        return chain.inUse().stream()
+                .filter(key -> code == ReasonCode.UNCONFIRMED && halted.isPresent() && chain.isDefined())
+                .filter(key -> key.withoutStateFile() != null)
+                .findFirst()
+                .map(key -> "only if the chain waits for this validator at height " + halted.getAsLong()
+                        + ", run this with the old signer's state file, and then restart the node: "
+                        + DefinedChain.command("take-over", chain.id(), ConfigurationPaths.ofSelf(report))
+                        + " --chain-waits --state STATE-FILE");
     }
 
     /** Only the member that made a guess can know that it signed nothing from it. */

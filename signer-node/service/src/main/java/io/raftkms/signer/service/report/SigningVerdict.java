@@ -3,12 +3,13 @@ package io.raftkms.signer.service.report;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Whether every chain signs, as the JSON field {@code verdict} has it. Alarms rely on this meaning; {@link ChainSummary}
  * is what people see. The JSON form is final: fields may be added, but never changed or removed.
  *
- * @param signing whether votes are signed on every chain that is expected to sign
+ * @param signing whether every chain signs that is expected to; not one whose signatures RPC shows to be lost
  * @param headline a few words, for a small screen: {@code SIGNING: CHAIN at POSITION} or {@code NOT SIGNING: CAUSE}
  * @param cause the whole cause for the first chain that does not sign; null while votes are signed
  * @param next the command that helps, or what to look at; null while votes are signed
@@ -28,11 +29,10 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                 .filter(chain -> isExpected(report, chain, chains))
                 .map(chain -> new ChainJudge(report, chain).status())
                 .toList();
-        // Votes that are missing from the commits were signed all the same.
         Optional<NotReady> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report, report.chains()))
                 : expected.stream()
-                        .filter(chain -> !chain.signs() && chain.chainState() != ChainState.MISSING_FROM_COMMITS)
+                        .filter(chain -> !chain.signs())
                         .findFirst()
                         .map(ChainStatus::why);
         List<String> warnings = StatusWarnings.of(report, chains);
@@ -45,8 +45,9 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
     public static Optional<NotReady> lost(ClusterReport report) {
         List<ChainEvidence> chains = ChainEvidence.all(report);
         return chains.stream()
-                .flatMap(chain -> new RequestTroubles(report, chain)
-                        .find().filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)).stream())
+                .flatMap(chain -> Stream.of(new NetworkTroubles(report, chain).find(), new RequestTroubles(report, chain).find())
+                        .flatMap(Optional::stream)
+                        .filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)))
                 .findFirst()
                 .map(ChainTrouble::why);
     }

@@ -127,6 +127,7 @@ final class StatusWarnings {
         DefinedTroubles defined = new DefinedTroubles(report, chain);
         defined.differentIdentities().ifPresent(warnings::add);
         defined.lacksNextKey().ifPresent(warnings::add);
+        warnings.addAll(new NetworkTroubles(report, chain).warnings());
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
                         .anyMatch(own -> chain.inUse().stream()

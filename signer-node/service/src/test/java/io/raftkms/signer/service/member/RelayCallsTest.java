@@ -120,7 +120,7 @@ class RelayCallsTest {
 
     @Test
     void olderRelayGetsNoKeyForANetworkThatItWouldServeWrongly() {
-        networks.put("chain-1", NetworkSetting.named("greenfield"));
+        networks.put("chain-1", NetworkSetting.named("berachain"));
         networks.put("chain-2", Network.ofRawBytes());
         RelayCaller caller = new RelayCaller(
                 new RelayIdentity("node", List.of("chain-1", "chain-2"), NOW.plus(Duration.ofDays(365)), "", false),
@@ -135,8 +135,18 @@ class RelayCallsTest {
         assertThat(calls.answer(caller, AdminJson.bytes(new FromRelay("2", List.of(), List.of(), null, null)))
                         .keys())
                 .extracting(RelayKey::network)
-                .containsExactly("greenfield", "celestia");
+                .containsExactly("berachain", "celestia");
         assertThat(calls.relays().get(0).tooOldFor()).isEmpty();
+    }
+
+    @Test
+    void olderRelayKeepsTheKeyOfANetworkWithUpstreamsVotes() {
+        networks.put("chain-1", NetworkSetting.named("greenfield"));
+
+        assertThat(call("node", "10.0.0.5", 365, List.of()).keys())
+                .extracting(RelayKey::chainId)
+                .containsExactly("chain-1");
+        assertThat(calls.relays().get(0).tooOldFor()).containsExactly("chain-1");
     }
 
     private ToRelay call(String name, String address, int daysLeft, List<String> warnings) {

@@ -29,7 +29,9 @@ export class ChainTable {
     this.#draw = () => {
       const wanted = this.#filter.value.trim().toLowerCase();
       const matching = status.chains.filter(chain =>
-        [chain.chain_id, chain.label, ...chain.nodes].some(text => text.toLowerCase().includes(wanted)),
+        [chain.chain_id, chain.label, ...chain.nodes, ...addresses(chain)].some(text =>
+          text.toLowerCase().includes(wanted),
+        ),
       );
       const chains = this.#unfolded ? matching : matching.slice(0, FEW);
       fillTable('#chains', chains.map(chain => row(chain, live)), chains.map(explanation));
@@ -65,6 +67,15 @@ function row(chain, live) {
 }
 
 /**
+ * The validator's addresses as explorers show them; none if the chain's prefix is unknown.
+ *
+ * @param {import('./reports.js').Chain} chain
+ */
+function addresses(chain) {
+  return chain.addresses.flatMap(address => address.bech32 ?? []);
+}
+
+/**
  * Without a leader, all chains have the cause that stands below the heading.
  *
  * @param {import('./reports.js').Chain} chain
@@ -74,7 +85,7 @@ function explanation(chain) {
     ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain does.`
     : '';
   const trouble = chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
-  return [rotation, trouble].filter(Boolean).join('\n');
+  return [...addresses(chain), rotation, trouble].filter(Boolean).join('\n');
 }
 
 /**

@@ -1,0 +1,306 @@
+package io.raftkms.signer.service.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.KeyReport;
+import io.raftkms.signer.service.api.LedgerReport;
+import io.raftkms.signer.service.chain.ChainObservation;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Members a and b have one chain. Member a leads, is asked, and has signed the node's last vote. */
+class NetworkStatusTest {
+    private static final String UNCOMPRESSED_KEY = "04" + "11".repeat(64);
+
+    private String chain = "chain-1";
+    private String publicKey = "11".repeat(32);
+    private String prefix;
+    private boolean finalized = true;
+    private boolean defined;
+    private String keyState = "enrolled";
+    private final Map<String, String> settings = new HashMap<>();
+    private final Set<String> older = new HashSet<>();
+    private final Map<String, LinkFacts> links = new HashMap<>();
+    private List<RelayReport> relays = List.of();
+    private List<ChainObservation> observed = List.of();
+
+    @Test
+    void knownChainIdNamesTheSettingUntilEveryMemberHasIt() {
+        chain = "mocha-4";
+
+        assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
+        assertThat(line().next())
+                .startsWith("set network = \"celestia\" in the chain's [[chain]] table on members a, b")
+                .contains("name cometbft instead")
+                .endsWith("raftkms reload -c /a/raftkms.toml");
+        assertThat(report().unready()).isPresent();
+        assertThat(report().verdict().signing()).isFalse();
+        assertThat(report().verdict().warnings()).isEmpty();
+
+        settings.put("a", "celestia");
+        assertThat(line().signs()).isTrue();
+        assertThat(report().verdict().warnings())
+                .singleElement()
+                .asString()
+                .startsWith("chain mocha-4 needs network = \"celestia\" on member b")
+                .endsWith("raftkms reload -c /b/raftkms.toml");
+
+        settings.put("b", "celestia");
+        assertSigns();
+        assertThat(line().network()).isEqualTo("celestia");
+    }
+
+    @Test
+    void namingUpstreamOverrulesTheChainIdButNotTheKey() {
+        chain = "mocha-4";
+        set("cometbft");
+        assertSigns();
+
+        publicKey = UNCOMPRESSED_KEY;
+        links.put("a", link("dialing", null, null, null));
+        assertThat(line().cause()).contains("network = \"polygon\"", "its key", "no node of mocha-4 asks");
+        assertThat(SigningVerdict.lost(report())).isPresent();
+    }
+
+    @Test
+    void rollingUpgradeStaysReadyWhileVotesAreSigned() {
+        chain = "celestia";
+        finalized = false;
+        links.put("a", link("admitted", 500L, null, "celestia"));
+
+        for (Set<String> notUpgraded : List.of(Set.of("b"), Set.<String>of())) {
+            older.clear();
+            older.addAll(notUpgraded);
+            assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
+            assertThat(report().unready()).isEmpty();
+            assertThat(SigningVerdict.lost(report())).isEmpty();
+        }
+        finalized = true;
+        assertThat(report().unready()).isPresent();
+        assertThat(SigningVerdict.lost(report())).isEmpty();
+        assertThat(report().health().healthy()).isTrue();
+    }
+
+    @Test
+    void olderMembersMayHaveRawBytes() {
+        chain = "celestia";
+        settings.put("a", "celestia");
+        older.add("b");
+        assertSigns();
+
+        older.add("a");
+        assertSigns();
+    }
+
+    @Test
+    void requestsOnAParkedLinkCountWhileVotesAreSigned() {
+        defined = true;
+        links.put("b", link("parked", 600_000L, null, "greenfield"));
+
+        assertThat(line().next()).endsWith(": raftkms chain set chain-1 -c /a/raftkms.toml --network greenfield");
+        assertThat(line().canSign()).isTrue();
+    }
+
+    @Test
+    void oneRefusedVoteShowsAWrongSettingUntilAnotherNodeIsSignedFor() {
+        set("berachain");
+        links.put("a", link("parked", null, null, null));
+        links.put("b", link("dialing", null, ReasonCode.WRONG_NETWORK, "cometbft"));
+
+        assertThat(line().headline()).isEqualTo("chain chain-1 needs network = \"cometbft\"");
+        assertThat(line().reason()).isEqualTo("wrong_network");
+        assertThat(line().next()).contains("restart the node");
+        assertThat(SigningVerdict.lost(report())).isPresent();
+
+        links.remove("a");
+        assertSigns();
+    }
+
+    @Test
+    void otherRefusalsAndAPauseComeFirstAndLeaveAWarning() {
+        chain = "mocha-4";
+        links.put("a", link("admitted", null, ReasonCode.UNCONFIRMED, null));
+        assertThat(line().chainState()).isEqualTo(ChainState.MARK_UNCONFIRMED);
+        assertThat(report().verdict().warnings()).singleElement().asString().contains("network = \"celestia\"");
+
+        keyState = "paused";
+        assertThat(line().chainState()).isEqualTo(ChainState.PAUSED);
+        assertThat(report().verdict().warnings()).singleElement().asString().contains("network = \"celestia\"");
+
+        keyState = KeyReport.SEALED;
+        assertThat(report().verdict().warnings()).isEmpty();
+    }
+
+    @Test
+    void namesOfUnknownNetworksChangeNothing() {
+        chain = "mocha-4";
+        set("future");
+        links.put("a", link("admitted", 500L, null, "; reboot"));
+
+        assertSigns();
+    }
+
+    @Test
+    void olderMemberIsTheStateOnlyWhileItServesTheNode() {
+        settings.put("a", "greenfield");
+        older.add("b");
+        assertThat(line().signs()).isTrue();
+        assertThat(report().verdict().warnings()).singleElement().asString().contains("upgrade member b");
+
+        links.put("a", link("parked", null, null, null));
+        links.put("b", link("admitted", 500L, null, null));
+        assertThat(line().chainState()).isEqualTo(ChainState.NETWORK_MISMATCH);
+        assertThat(line().next()).startsWith("upgrade member b");
+    }
+
+    @Test
+    void olderRelayIsTheStateUnlessAnotherLinkServesTheNode() {
+        set("berachain");
+        relays = List.of(new RelayReport(
+                "node", "10.0.0.5", "0.1.0", 0, "", List.of(), List.of(), null, null, null, null, List.of(chain)));
+        assertThat(line().signs()).isTrue();
+        assertThat(report().verdict().warnings()).singleElement().asString().contains("upgrade relay node");
+
+        links.put("a", link("dialing", null, null, null));
+        assertThat(line().cause()).contains("relay node", "network = \"berachain\"");
+        assertThat(line().next()).startsWith("upgrade relay node");
+    }
+
+    @Test
+    void uncountedVotesAreNoOrdinaryHalt() {
+        observe(1L, 0, true, 0);
+        assertMissing("the chain does not count them, and is halted at height 1");
+
+        observe(1L, 0, false, 0);
+        assertThat(line().chainState()).isEqualTo(ChainState.HALTED);
+    }
+
+    @Test
+    void threeLostVotesOrProposalsInARowAreTheState() {
+        observe(null, 3, false, 0);
+        assertMissing("the last 3 votes");
+
+        observe(null, 0, false, 3);
+        assertMissing("the last 3 proposals");
+
+        observe(null, 2, false, 2);
+        assertSigns();
+    }
+
+    @Test
+    void lostVotesOfAnOlderMemberAdviseItsUpgrade() {
+        older.add("b");
+        links.put("a", link("parked", null, null, null));
+        links.put("b", link("admitted", 500L, null, null));
+        observe(1L, 0, true, 0);
+
+        assertThat(line().next()).contains("upgrade member b");
+    }
+
+    @Test
+    void addressIsInBech32OnlyWithAKnownPrefix() {
+        assertThat(line().addresses()).containsExactly(new ChainStatus.Address(address().hex(), null));
+
+        chain = "cosmoshub-4";
+        assertThat(line().bech32Addresses()).containsExactly(address().bech32("cosmosvalcons"));
+
+        prefix = "myvalcons";
+        assertThat(AdminJson.read(AdminJson.bytes(line()), ChainStatus.class).bech32Addresses())
+                .containsExactly(address().bech32("myvalcons"));
+    }
+
+    private void assertSigns() {
+        assertThat(report().sentence()).startsWith("SIGNING");
+        assertThat(report().unready()).isEmpty();
+        assertThat(report().verdict().warnings()).isEmpty();
+    }
+
+    private void assertMissing(String cause) {
+        assertThat(line().chainState()).isEqualTo(ChainState.MISSING_FROM_COMMITS);
+        assertThat(report().sentence()).startsWith("NOT SIGNING").contains(cause, "docs/networks.md");
+    }
+
+    private void set(String network) {
+        settings.putAll(Map.of("a", network, "b", network));
+    }
+
+    private void observe(Long haltedAt, int votesLost, boolean notCounted, int proposalsLost) {
+        KeyObservation key = new KeyObservation(
+                address().hex(), true, 0.5, 9, votesLost, votesLost, votesLost, votesLost, notCounted, proposalsLost);
+        observed = List.of(new ChainObservation(chain, 9L, 100L, haltedAt != null, haltedAt, null, List.of(key)));
+    }
+
+    private ConsensusAddress address() {
+        return ConsensusAddress.of(ConsensusPublicKey.ofHex(publicKey));
+    }
+
+    /** @param refusal of one vote, five seconds ago */
+    private LinkFacts link(String state, Long signedMs, ReasonCode refusal, String shown) {
+        UnsignedRequests last = refusal == null
+                ? null
+                : new UnsignedRequests(refusal.word(), "no", "vote", true, 1, 5_000, "9/0/prevote", null, false, null);
+        return new LinkFacts(
+                chain,
+                "tcp://10.0.0.5:26658",
+                state,
+                5,
+                9,
+                "9/0/prevote",
+                null,
+                null,
+                new MemberFacts.Answers(signedMs, 0, 0, null, false, null),
+                new LinkReasons(null, last, null, null, shown));
+    }
+
+    private ChainStatus line() {
+        return report().chain(chain).orElseThrow();
+    }
+
+    private ClusterReport report() {
+        LedgerReport.Mark mark = new LedgerReport.Mark(9, 0, "prevote");
+        KeyReport key = new KeyReport(
+                chain, "ed25519", publicKey, address().hex(), "new chain", mark, 3, keyState, null, null, null, null);
+        List<ClusterReport.Member> members = Stream.of("a", "b").map(this::member).toList();
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(key), List.of());
+    }
+
+    private ClusterReport.Member member(String name) {
+        boolean leads = name.equals("a");
+        ChainFacts chains = new ChainFacts(
+                finalized,
+                observed,
+                List.of(),
+                List.of(),
+                defined ? List.of(new DefinedChain(chain, false, null, null, address().hex(), null)) : List.of(),
+                older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)));
+        LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
+        MemberFacts facts = new MemberFacts(
+                "0.1.0",
+                List.of(links.getOrDefault(name, usual)),
+                List.of(new MemberFacts.Key(chain, publicKey, true)),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                "a",
+                relays,
+                "/" + name + "/raftkms.toml",
+                chains);
+        return new ClusterReport.Member(
+                name, "0" + name, "10.0.0.1:26670", leads ? "leader" : "follower", true, 7L, null, facts);
+    }
+}
