@@ -72,7 +72,16 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: votes are signed, but missing from the commits. Check the peers, the clock and the load of the node; `raftkms cluster status -c FILE` counts the missed blocks."
+          summary: "{{ $labels.chain }}: votes or proposals are signed, but missing from the commits. `raftkms cluster status -c FILE` says which, and what to check."
+
+      # On some networks votes are signed meanwhile, and only the proposals are lost.
+      - alert: RaftkmsNetworkMismatch
+        expr: max by (job, chain) (raftkms_chain_state{state="network_mismatch"}) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.chain }} is not served as the network that it is, and loses votes or proposals. `raftkms cluster status -c FILE` names the setting or the upgrade that it needs."
 
       - alert: RaftkmsNoMember
         expr: max by (job) (up{job=~"raftkms.*"}) == 0

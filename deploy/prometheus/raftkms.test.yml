@@ -274,7 +274,25 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: votes are signed, but missing from the commits. Check the peers, the clock and the load of the node; `raftkms cluster status -c FILE` counts the missed blocks."
+              summary: "one: votes or proposals are signed, but missing from the commits. `raftkms cluster status -c FILE` says which, and what to check."
+
+  - name: "RaftkmsNetworkMismatch: one chain lacks its setting, another gets it"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="one",state="network_mismatch"}'
+        values: '1+0x40'
+      - series: 'raftkms_chain_state{job="raftkms",instance="a:26680",chain="two",state="network_mismatch"}'
+        values: '1+0x8 stale'
+    alert_rule_test:
+      - alertname: RaftkmsNetworkMismatch
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              chain: one
+            exp_annotations:
+              summary: "one is not served as the network that it is, and loses votes or proposals. `raftkms cluster status -c FILE` names the setting or the upgrade that it needs."
 
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s

@@ -78,7 +78,7 @@ public record YubiHsmSettings(
     static final Table KEYS_TABLE = new Table(
             "keys = [{ … }]",
             "Inline tables of `[[providers.yubihsm]]`, one for each key.",
-            List.of(KEY, KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.PUBLIC_KEY, SoftsignSettings.TYPE));
+            List.of(KEY, KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ONLY_ED25519, KeyUse.PUBLIC_KEY, SoftsignSettings.TYPE));
     static final Key<List<Entry<OneKey>>> KEYS = Key.unset(
             "keys",
             ValueTypes.tables(KEYS_TABLE, YubiHsmSettings::readKey),

@@ -6,6 +6,7 @@ import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Guess;
@@ -209,6 +210,28 @@ class ChainStatesTest {
         assertThat(chain.next()).startsWith("nothing to do").contains("at this height", "round 57");
         assertThat(scene.ask(4, 57, Step.PRECOMMIT, BlockId.NIL)).isInstanceOf(SigningOutcome.Signed.class);
         scene.line(ChainState.SIGNING);
+    }
+
+    @Test
+    @Produces(ChainState.NETWORK_MISMATCH)
+    void requestOfAForkNamesTheSettingWhileVotesAreSigned() throws Exception {
+        single().signing();
+
+        assertThat(scene.node().signRawBytes("compactBlock", ByteString.copyFromUtf8("a block")))
+                .isInstanceOf(SigningOutcome.Refused.class);
+        assertThat(scene.votes(4, 4)).isTrue();
+
+        ChainStatus chain = scene.line(ChainState.NETWORK_MISMATCH);
+        assertThat(scene.status("").out()).startsWith("NOT READY: chain chain-1 needs network = \"celestia\"");
+        assertThat(scene.http("/readyz")).startsWith("200");
+
+        scene.setOnChain("network = \"celestia\"");
+        scene.follow(chain.next());
+        scene.signsAgain(5, 7);
+        String address = ConsensusAddress.of(scene.key().key().publicKey()).bech32("celestiavalcons");
+        for (String command : List.of("cluster status", "chain list", "chain show " + CHAIN)) {
+            assertThat(scene.works(command + " -c " + scene.file("a"))).contains(address);
+        }
     }
 
     @Test
