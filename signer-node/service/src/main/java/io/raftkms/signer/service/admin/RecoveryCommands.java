@@ -90,13 +90,17 @@ public final class RecoveryCommands implements RouteGroup {
         return done.thenApply(RecoverReport::new);
     }
 
-    /** Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. */
+    /**
+     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. A sealed
+     * secp256k1 key comes before the others, because the ledger takes a second form of a key only once the first is sealed.
+     */
     private static List<RequestedKey> wanted(RecoverRequest request) {
         try {
             return request.keys().stream()
                     .map(RecoveryCommands::wanted)
                     .sorted(Comparator.comparing(
-                            one -> KnownVersions.firstWith(one.key().publicKey().type()), Comparator.reverseOrder()))
+                                    (RequestedKey one) -> KnownVersions.firstWith(one.key().publicKey().type()), Comparator.reverseOrder())
+                            .thenComparing(one -> !(one.sealed() && one.key().publicKey().type().onSecp256k1())))
                     .toList();
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new CommandException(MessageCode.USAGE, "the recovery file has an invalid key: " + e.getMessage(), e);

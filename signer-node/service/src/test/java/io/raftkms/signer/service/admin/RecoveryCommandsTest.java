@@ -13,6 +13,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
@@ -71,6 +72,23 @@ class RecoveryCommandsTest {
                 .startsWith(
                         new Command.FinalizeUpgrade(2), new Command.Enrol(new KeyId("chain-3", bls), floor(60), true))
                 .endsWith(new Command.Enrol(KEY, floor(170), true));
+    }
+
+    @Test
+    void keyIsRecoveredBesideItsSealedOtherForm() {
+        byte[] secret = new byte[Secp256k1.SECRET_BYTES];
+        secret[0] = 1;
+        KeyId signing = new KeyId("chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH, secret).orElseThrow());
+        KeyId former = new KeyId("chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH_UNCOMPRESSED, secret).orElseThrow());
+        answerVersion(4);
+
+        new RecoveryCommands(member, ledger, "cluster", () -> List.of(signing))
+                .recover(request(key(signing, 170, false), key(former, 60, true)))
+                .join();
+
+        assertThat(state(former).sealed()).isTrue();
+        assertThat(state(signing).sealed()).isFalse();
+        assertThat(state(signing).mark()).isEqualTo(HeightRoundStep.endOf(170));
     }
 
     @Test
