@@ -91,8 +91,9 @@ public final class RecoveryCommands implements RouteGroup {
     }
 
     /**
-     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. A sealed
-     * secp256k1 key comes before the others, because the ledger takes a second form of a key only once the first is sealed.
+     * Keys of the newest types come first, because only a ledger without keys is upgraded for them without asking. Sealed
+     * secp256k1 keys come before the others, the lowest floor first, because the ledger takes a second form of a key only if
+     * the first is sealed at or below it.
      */
     private static List<RequestedKey> wanted(RecoverRequest request) {
         try {
@@ -100,7 +101,7 @@ public final class RecoveryCommands implements RouteGroup {
                     .map(RecoveryCommands::wanted)
                     .sorted(Comparator.comparing(
                                     (RequestedKey one) -> KnownVersions.firstWith(one.key().publicKey().type()), Comparator.reverseOrder())
-                            .thenComparing(one -> !(one.sealed() && one.key().publicKey().type().onSecp256k1())))
+                            .thenComparing(one -> one.sealed() && one.key().publicKey().type().onSecp256k1() ? one.floor().at().height() : Long.MAX_VALUE))
                     .toList();
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new CommandException(MessageCode.USAGE, "the recovery file has an invalid key: " + e.getMessage(), e);

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RecoveryCommandsTest {
     private static final KeyId KEY = new KeyId("chain-1", new RecordedKey(1).publicKey());
@@ -74,8 +76,9 @@ class RecoveryCommandsTest {
                 .endsWith(new Command.Enrol(KEY, floor(170), true));
     }
 
-    @Test
-    void keyIsRecoveredBesideItsSealedOtherForm() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keyIsRecoveredBesideItsSealedOtherForm(boolean sealedToo) {
         byte[] secret = new byte[Secp256k1.SECRET_BYTES];
         secret[0] = 1;
         KeyId signing = new KeyId("chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH, secret).orElseThrow());
@@ -83,11 +86,11 @@ class RecoveryCommandsTest {
         answerVersion(4);
 
         new RecoveryCommands(member, ledger, "cluster", () -> List.of(signing))
-                .recover(request(key(signing, 170, false), key(former, 60, true)))
+                .recover(request(key(signing, 170, sealedToo), key(former, 60, true)))
                 .join();
 
         assertThat(state(former).sealed()).isTrue();
-        assertThat(state(signing).sealed()).isFalse();
+        assertThat(state(signing).sealed()).isEqualTo(sealedToo);
         assertThat(state(signing).mark()).isEqualTo(HeightRoundStep.endOf(170));
     }
 
