@@ -52,6 +52,7 @@ final class TakeOverProgress {
     /** States that waiting does not end. */
     private static final Set<ChainState> STUCK = EnumSet.of(
             ChainState.KEY_UNUSABLE,
+            ChainState.NETWORK_MISMATCH,
             ChainState.NOT_IN_VALIDATOR_SET,
             ChainState.HALTED,
             ChainState.MISSING_FROM_COMMITS);
