@@ -50,7 +50,7 @@ final class SeveralNodesChecks {
         return checks;
     }
 
-    /** The clocks of the nodes differ, but every node gets the same signature, with the time that it covers. */
+    /** The clocks of the nodes differ, but every node gets the same signature, and the time that it covers, if any. */
     private static void sameVote(Probe probe, int count) throws Exception {
         for (int i = 0; i < ROUNDS; i++) {
             long height = probe.height();
