@@ -5,6 +5,7 @@ import io.raftkms.chaos.cluster.FreePorts;
 import io.raftkms.chaos.cluster.Member;
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.TestCluster;
+import io.raftkms.chaos.cluster.TestCluster.Place;
 import io.raftkms.chaos.cluster.Workplace;
 import io.raftkms.chaos.interop.Chain.NodeRpc;
 import io.raftkms.chaos.interop.NodeHome.NodeRelease;
@@ -110,7 +111,10 @@ public final class Interop {
         trials.add(new Trial(NodeRelease.onePerLine().get(1), Trial.Link.HANDOVER, false, program));
         trials.add(new Trial(NodeRelease.V0_40, Trial.Link.NOISE, true, program));
         trials.add(new Trial(NodeRelease.V0_40, link, true, program, "ml_dsa_65"));
+        trials.add(new Trial(NodeRelease.V0_40, link, true, program, "secp256k1eth"));
         trials.add(new Trial(NodeRelease.WITH_BLS, link, true, program, "bls12_381"));
+        trials.add(new Trial(NodeRelease.POLYGON, link, false, program));
+        trials.add(new Trial(NodeRelease.POLYGON, link, true, program));
         if (options.containsKey("--jdk25")) {
             NodeRelease release = NodeRelease.onePerLine().get(1);
             trials.add(new Trial(release, link, true, program.withJava(Path.of(options.get("--jdk25")))));
@@ -202,7 +206,7 @@ public final class Interop {
         static final String ED25519 = "ed25519";
 
         Trial(NodeRelease release, Link link, boolean extensions, Program signers) {
-            this(release, link, extensions, signers, ED25519);
+            this(release, link, extensions, signers, release.ownKeyType());
         }
 
         enum Link {
@@ -226,7 +230,7 @@ public final class Interop {
                 return release.version()
                         + "-" + link.name().toLowerCase(Locale.ROOT).replace('_', '-')
                         + (extensions ? "-ext" : "")
-                        + (keyType.equals(ED25519) ? "" : "-" + keyType)
+                        + (keyType.equals(release.ownKeyType()) ? "" : "-" + keyType)
                         + "-" + signers.runtime();
             } catch (IOException noJdk) {
                 throw new UncheckedIOException(noJdk);
@@ -344,8 +348,14 @@ public final class Interop {
         private TrialResult withCluster(NodeHome home, Chain chain, String address)
                 throws IOException, InterruptedException, MalformedException {
             ConsensusKey key = home.takeKey(directory.resolve("priv_validator_key.json"));
-            TestCluster cluster =
-                    opened(TestCluster.create(trial.signers(), directory, CHAIN_ID, List.of(address), key.file()));
+            TestCluster cluster = opened(TestCluster.create(
+                    trial.signers(),
+                    directory,
+                    CHAIN_ID,
+                    List.of(address),
+                    key.file(),
+                    Place.onLoopback(),
+                    trial.release().signerOptions()));
             try {
                 boolean noise = trial.link() == Trial.Link.NOISE;
                 if (noise) {

@@ -41,7 +41,7 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
             int p2pPort)
             throws IOException, InterruptedException {
         NodeHome home = new NodeHome(binary, directory, rpcPort);
-        if (!trial.keyType().equals(Trial.ED25519)) {
+        if (!trial.keyType().equals(trial.release().ownKeyType())) {
             home.makeKey(trial);
         }
         Path log = directory.resolveSibling("node-init.log");
@@ -61,7 +61,7 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
         return home;
     }
 
-    /** The node would make an Ed25519 key; it keeps one that is there. */
+    /** The node would make a key of another type; it keeps one that is there. */
     private void makeKey(Trial trial) throws IOException, InterruptedException {
         Files.createDirectories(keyFile().getParent());
         Files.createDirectories(stateFile().getParent());
@@ -194,10 +194,24 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
         static final NodeRelease WITH_BLS =
                 new NodeRelease(Line.V1, "cometbft", "v1.0.1", "bls12381", Optional.of("feature"));
 
+        /** Polygon's fork, with the application in {@code chaos-tests/polygon-node}. */
+        static final NodeRelease POLYGON = new NodeRelease(Line.POLYGON, "polygon", "v0.3.8-polygon", "", Optional.of("abci"));
+
         public enum Line {
             V0_34,
             V0_38,
-            V1
+            V1,
+            POLYGON
+        }
+
+        /** The type of the key that the node makes for itself, as its genesis file names it. */
+        String ownKeyType() {
+            return line == Line.POLYGON ? "secp256k1" : Trial.ED25519;
+        }
+
+        /** The options of {@code cluster init} that the signers of this node need. */
+        List<String> signerOptions() {
+            return line == Line.POLYGON ? List.of("--network", "polygon") : ConsensusKey.sharing();
         }
 
         public static List<NodeRelease> all() {
@@ -212,7 +226,7 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
 
         /** What {@code .ci/nodes} builds for all trials; a missing binary fails them. */
         static List<NodeRelease> builds() {
-            return Stream.concat(all().stream(), Stream.of(WITH_BLS)).toList();
+            return Stream.concat(all().stream(), Stream.of(WITH_BLS, POLYGON)).toList();
         }
 
         public static List<NodeRelease> onePerLine() {
