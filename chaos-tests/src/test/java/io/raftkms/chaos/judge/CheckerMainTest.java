@@ -11,6 +11,7 @@ import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Canonical.Position;
 import io.raftkms.chaos.judge.Observation.ObservationFormat;
 import io.raftkms.chaos.judge.PrivvalMessage.Kind;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.simulator.ObservationFile;
 import io.raftkms.signer.simulator.ObservedEvent;
@@ -83,7 +84,7 @@ class CheckerMainTest {
                     HeightRoundStep.ZERO,
                     ByteString.copyFrom(block.body()),
                     bytes(signer.sign(block.signBytes())),
-                    bytes(signer.publicKey()),
+                    ConsensusPublicKey.ofHex(signer.publicKey()),
                     20,
                     21));
         }

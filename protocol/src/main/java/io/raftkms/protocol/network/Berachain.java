@@ -14,7 +14,6 @@ import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
 import io.raftkms.protocol.privval.ReplyCodec;
 import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.privval.UndecodableMessageException;
-import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.GoTime;
@@ -177,7 +176,7 @@ record Berachain() implements Network {
                 throws UndecodableMessageException {
             PrivvalReply reply = ReplyCodec.decode(body);
             if (reply instanceof PrivvalReply.SignedVote vote && !vote.timestamp().equals(GoTime.ZERO)) {
-                throw new UndecodableMessageException(Reason.MALFORMED, "the vote in the reply has a time");
+                throw UndecodableMessageException.malformed("the vote in the reply has a time");
             }
             return reply;
         }

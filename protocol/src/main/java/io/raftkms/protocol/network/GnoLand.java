@@ -9,7 +9,6 @@ import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
 import io.raftkms.protocol.privval.UndecodableMessageException;
-import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import io.raftkms.protocol.privval.Voter;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -106,7 +105,7 @@ record GnoLand() implements Network {
             PrivvalReply reply = ReplyCodec.decode(body);
             boolean signed = reply instanceof PrivvalReply.SignedVote || reply instanceof PrivvalReply.SignedProposal;
             if (signed && !ReplyCodec.repeats(body, asked, new Voter(validatorAddress, 0))) {
-                throw new UndecodableMessageException(Reason.MALFORMED, "the reply does not repeat the request");
+                throw UndecodableMessageException.malformed("the reply does not repeat the request");
             }
             return reply;
         }

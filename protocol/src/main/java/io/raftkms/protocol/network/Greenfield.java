@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.Fields;
+import io.raftkms.protocol.privval.Answered;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.Ping;
@@ -179,12 +180,12 @@ record Greenfield() implements Network {
                 return error.isEmpty()
                         ? new PrivvalReply.RawBytes(Fields.bytes(reply, 1, 2))
                         : new PrivvalReply.Error(
-                                PrivvalReply.Answered.RAW_BYTES,
+                                Answered.RAW_BYTES,
                                 (int) Fields.number(error, 1),
                                 Fields.bytes(error, 2).toStringUtf8());
             }
             boolean tag10 = stock instanceof PrivvalReply.RawBytes
-                    || (stock instanceof PrivvalReply.Error error && error.answered() == PrivvalReply.Answered.RAW_BYTES);
+                    || (stock instanceof PrivvalReply.Error error && error.answered() == Answered.RAW_BYTES);
             return tag10 && asked instanceof Ping ? new PrivvalReply.Pong() : stock;
         }
     }

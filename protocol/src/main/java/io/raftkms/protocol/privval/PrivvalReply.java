@@ -8,14 +8,6 @@ import java.util.Optional;
 
 /** A signer's reply, reduced to the fields that validator nodes read. */
 public sealed interface PrivvalReply {
-    /** The kind of request that an {@link Error} answers. */
-    enum Answered {
-        PUB_KEY,
-        VOTE,
-        PROPOSAL,
-        RAW_BYTES
-    }
-
     record Pong() implements PrivvalReply {}
 
     /**

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.Envelope.WireFields;
-import io.raftkms.protocol.privval.PrivvalReply.Answered;
 import io.raftkms.protocol.privval.wire.PrivvalWire;
 import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.protocol.signbytes.SignBytes.Proposal;

@@ -38,6 +38,11 @@ public final class UndecodableMessageException extends Exception {
         this.reason = reason;
     }
 
+    /** For a message that a fork's nodes reject although upstream's take it. */
+    public static UndecodableMessageException malformed(String message) {
+        return new UndecodableMessageException(Reason.MALFORMED, message);
+    }
+
     public Reason reason() {
         return reason;
     }

@@ -123,7 +123,7 @@ class CodecPropertiesTest {
         assertThat(reply.length).isLessThan(Dialect.V0_34.maxReplyBytes());
         assertThat(ReplyCodec.decode(reply)).isInstanceOfSatisfying(PrivvalReply.Error.class, error -> {
             assertThat(error.code()).isEqualTo(code);
-            assertThat(error.answered()).isEqualTo(PrivvalReply.Answered.VOTE);
+            assertThat(error.answered()).isEqualTo(Answered.VOTE);
         });
     }
 

@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.raftkms.protocol.privval.PrivvalReply.Answered;
 import io.raftkms.protocol.privval.UndecodableMessageException.Reason;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

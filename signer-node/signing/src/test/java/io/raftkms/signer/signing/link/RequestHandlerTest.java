@@ -11,6 +11,7 @@ import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.network.Network;
+import io.raftkms.protocol.privval.Answered;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.ReplyCodec;
@@ -291,7 +292,7 @@ class RequestHandlerTest {
 
     @Test
     void refusesPublicKeyOfAnotherChain() throws Exception {
-        assertThat(refusal(new PrivvalRequest.PubKey("other"), PrivvalReply.Answered.PUB_KEY))
+        assertThat(refusal(new PrivvalRequest.PubKey("other"), Answered.PUB_KEY))
                 .contains("other")
                 .contains(Requests.CHAIN);
     }
@@ -316,17 +317,17 @@ class RequestHandlerTest {
 
     @Test
     void refusesRawBytesInTheirOwnResponse() throws Exception {
-        refusal(new PrivvalRequest.RawBytes(ByteString.copyFromUtf8("x")), PrivvalReply.Answered.RAW_BYTES);
+        refusal(new PrivvalRequest.RawBytes(ByteString.copyFromUtf8("x")), Answered.RAW_BYTES);
     }
 
     @Test
     void refusesAnotherChainNamingWhatWasAsked() throws Exception {
         PrivvalRequest vote = new PrivvalRequest.SignVote("other\n-chain", Requests.prevote(7), false);
-        assertThat(refusal(vote, PrivvalReply.Answered.VOTE))
+        assertThat(refusal(vote, Answered.VOTE))
                 .contains("prevote:ABABABABAB at h/r/s 7/0/2")
                 .doesNotContain("\n");
         PrivvalRequest proposal = new PrivvalRequest.SignProposal("other", Requests.proposal(7));
-        assertThat(refusal(proposal, PrivvalReply.Answered.PROPOSAL)).contains("proposal:ABABABABAB at h/r/s 7/0/1");
+        assertThat(refusal(proposal, Answered.PROPOSAL)).contains("proposal:ABABABABAB at h/r/s 7/0/1");
     }
 
     /** A refusal would lose a vote that another member can sign. */
@@ -343,22 +344,22 @@ class RequestHandlerTest {
     void refusesMalformedRequest() throws Exception {
         BlockId half = new BlockId(Requests.BLOCK.hash(), 0, ByteString.EMPTY);
         Vote vote = new Vote(1, 7, 0, half, Requests.TIME, ByteString.EMPTY);
-        assertThat(refusal(Requests.request(vote), PrivvalReply.Answered.VOTE)).contains("7/0/2");
+        assertThat(refusal(Requests.request(vote), Answered.VOTE)).contains("7/0/2");
     }
 
     @Test
     void refusesOnlyAboveMaxHeight() throws Exception {
         reply(Requests.request(Requests.prevote(MAX_HEIGHT)), RequestOutcome.SIGNED);
-        assertThat(refusal(Requests.request(Requests.proposal(MAX_HEIGHT + 1)), PrivvalReply.Answered.PROPOSAL))
+        assertThat(refusal(Requests.request(Requests.proposal(MAX_HEIGHT + 1)), Answered.PROPOSAL))
                 .contains("max_height 100");
     }
 
     @Test
     void eachOfItsOwnChecksHasACode() throws Exception {
-        refusal(new PrivvalRequest.PubKey("other"), PrivvalReply.Answered.PUB_KEY);
-        refusal(Requests.request(Requests.prevote(0)), PrivvalReply.Answered.VOTE);
-        refusal(Requests.request(Requests.prevote(MAX_HEIGHT + 1)), PrivvalReply.Answered.VOTE);
-        refusal(new PrivvalRequest.RawBytes(ByteString.copyFromUtf8("x")), PrivvalReply.Answered.RAW_BYTES);
+        refusal(new PrivvalRequest.PubKey("other"), Answered.PUB_KEY);
+        refusal(Requests.request(Requests.prevote(0)), Answered.VOTE);
+        refusal(Requests.request(Requests.prevote(MAX_HEIGHT + 1)), Answered.VOTE);
+        refusal(new PrivvalRequest.RawBytes(ByteString.copyFromUtf8("x")), Answered.RAW_BYTES);
         leader.heard(false);
         assertResets(new PrivvalRequest.Ping(), CloseReason.LACK_OF_LEADER, "no leader");
 
@@ -374,7 +375,7 @@ class RequestHandlerTest {
     @Test
     void passesRefusalsOfTheClusterOn() throws Exception {
         decide(new SignatureResult.Refused(ReasonCode.CONFLICT.because()));
-        assertThat(refusal(Requests.request(Requests.prevote(7)), PrivvalReply.Answered.VOTE))
+        assertThat(refusal(Requests.request(Requests.prevote(7)), Answered.VOTE))
                 .isEqualTo(ReasonCode.CONFLICT.because().sentence() + "; raftkms cluster status says what to do");
     }
 
@@ -418,7 +419,7 @@ class RequestHandlerTest {
         return ReplyCodec.decode(channel.readOutbound());
     }
 
-    private String refusal(PrivvalRequest request, PrivvalReply.Answered answered) throws Exception {
+    private String refusal(PrivvalRequest request, Answered answered) throws Exception {
         PrivvalReply.Error error = (PrivvalReply.Error) reply(request, RequestOutcome.REFUSED);
         assertThat(error.answered()).isEqualTo(answered);
         return error.description();
