@@ -27,13 +27,12 @@ class Secp256k1Test {
     @CsvFileSource(resources = "/vectors/secp256k1.csv")
     void signsAsCometBft(String message, String secret, String publicKey, String address, String signature) {
         ByteString bytes = ByteString.fromHex(message == null ? "" : message);
-        ConsensusPublicKey key = Secp256k1.publicKey(KeyType.SECP256K1, hex(secret)).orElseThrow();
+        ConsensusPublicKey key =
+                Secp256k1.publicKey(KeyType.SECP256K1, hex(secret)).orElseThrow();
 
         assertThat(key.hex()).isEqualTo(publicKey);
         assertThat(ConsensusAddress.of(key)).hasToString(address);
-        assertThat(sign(hex(secret), bytes.toByteArray()))
-                .asHexString()
-                .isEqualToIgnoringCase(signature);
+        assertThat(sign(hex(secret), bytes.toByteArray())).asHexString().isEqualToIgnoringCase(signature);
         assertThat(SignatureVerifier.of(key).verifies(bytes, ByteString.fromHex(signature)))
                 .isTrue();
     }
@@ -42,8 +41,8 @@ class Secp256k1Test {
     void signatureIsDeterministicLowAndValidForItsMessageAlone(
             @ForAll @Size(32) byte[] secret, @ForAll @Size(max = 300) byte[] message, @ForAll byte other) {
         Assume.that(Secp256k1.publicKey(KeyType.SECP256K1, secret).isPresent());
-        SignatureVerifier verifier =
-                SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
+        SignatureVerifier verifier = SignatureVerifier.of(
+                Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
         ByteString bytes = ByteString.copyFrom(message);
 
         ByteString signature = ByteString.copyFrom(sign(secret, message));
@@ -64,7 +63,8 @@ class Secp256k1Test {
                 .substring(0, HALF)
                 .concat(ByteString.copyFrom(BigIntegers.asUnsignedByteArray(HALF, ORDER.subtract(s(signature)))));
 
-        assertThat(SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
+        assertThat(SignatureVerifier.of(
+                                Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
                         .verifies(ByteString.copyFrom(message), larger))
                 .isFalse();
     }
@@ -75,7 +75,8 @@ class Secp256k1Test {
         byte[] signature = sign(secret, message);
         signature[Math.floorMod(at[0], signature.length)] ^= (byte) (1 << Math.floorMod(at[1], 8));
 
-        assertThat(SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
+        assertThat(SignatureVerifier.of(
+                                Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow())
                         .verifies(ByteString.copyFrom(message), ByteString.copyFrom(signature)))
                 .isFalse();
     }
@@ -106,8 +107,8 @@ class Secp256k1Test {
     void signatureOfAnotherLengthIsRefused() {
         byte[] secret = BigIntegers.asUnsignedByteArray(HALF, BigInteger.ONE);
         ByteString signature = ByteString.copyFrom(sign(secret, new byte[0]));
-        SignatureVerifier verifier =
-                SignatureVerifier.of(Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
+        SignatureVerifier verifier = SignatureVerifier.of(
+                Secp256k1.publicKey(KeyType.SECP256K1, secret).orElseThrow());
 
         assertThat(verifier.verifies(ByteString.EMPTY, signature)).isTrue();
         assertThat(verifier.verifies(ByteString.EMPTY, signature.substring(1))).isFalse();

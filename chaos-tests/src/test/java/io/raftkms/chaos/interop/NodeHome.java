@@ -195,7 +195,8 @@ record NodeHome(Path binary, Path directory, int rpcPort) {
                 new NodeRelease(Line.V1, "cometbft", "v1.0.1", "bls12381", Optional.of("feature"));
 
         /** Polygon's fork, with the application in {@code chaos-tests/polygon-node}. */
-        static final NodeRelease POLYGON = new NodeRelease(Line.POLYGON, "polygon", "v0.3.8-polygon", "", Optional.of("abci"));
+        static final NodeRelease POLYGON =
+                new NodeRelease(Line.POLYGON, "polygon", "v0.3.8-polygon", "", Optional.of("abci"));
 
         public enum Line {
             V0_34,

@@ -141,7 +141,13 @@ class ValueTypesTest {
     @Test
     void typesOfKeysBelongToVersions() {
         assertThat(Stream.of(KeyType.values()).map(type -> type + " " + KnownVersions.firstWith(type)))
-                .containsExactly("ed25519 1", "secp256k1 1", "bls12_381 2", "ml_dsa_65 2", "secp256k1eth 4", "secp256k1eth_uncompressed 4");
+                .containsExactly(
+                        "ed25519 1",
+                        "secp256k1 1",
+                        "bls12_381 2",
+                        "ml_dsa_65 2",
+                        "secp256k1eth 4",
+                        "secp256k1eth_uncompressed 4");
     }
 
     private static void assertRefused(ThrowingCallable call) {

@@ -81,10 +81,7 @@ public record Bech32(String prefix, ByteString groups) {
     private static <T> Optional<T> decode(String text, BiFunction<String, ByteString, T> ofPrefixAndGroups) {
         String lower = text.toLowerCase(Locale.ROOT);
         int separator = lower.lastIndexOf('1');
-        if (!isVisible(text)
-                || isMixed(text)
-                || separator < 1
-                || separator + 1 + CHECKSUM_GROUPS > text.length()) {
+        if (!isVisible(text) || isMixed(text) || separator < 1 || separator + 1 + CHECKSUM_GROUPS > text.length()) {
             return Optional.empty();
         }
         String prefix = lower.substring(0, separator);
@@ -98,7 +95,8 @@ public record Bech32(String prefix, ByteString groups) {
         if (!isPrefix(prefix) || checksum(prefix, groups) != 1) {
             return Optional.empty();
         }
-        return Optional.of(ofPrefixAndGroups.apply(prefix, ByteString.copyFrom(groups, 0, groups.length - CHECKSUM_GROUPS)));
+        return Optional.of(
+                ofPrefixAndGroups.apply(prefix, ByteString.copyFrom(groups, 0, groups.length - CHECKSUM_GROUPS)));
     }
 
     /** The data as whole bytes; empty unless the remaining bits are at most four and all zero. */

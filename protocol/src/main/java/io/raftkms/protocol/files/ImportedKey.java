@@ -1,9 +1,9 @@
 package io.raftkms.protocol.files;
 
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.KeyText.Form;
 import java.util.Arrays;
 import java.util.Optional;
-import io.raftkms.protocol.files.KeyText.Form;
 
 /**
  * Reads a consensus key from another program, in any form that is certain to be a private key: a
@@ -56,7 +56,8 @@ public final class ImportedKey {
                 byte[] bytes = untyped.copy();
                 Optional<SecretSeed> secret = SecretSeed.of(type, bytes);
                 Arrays.fill(bytes, (byte) 0);
-                return secret.orElseThrow(() -> notOfType(FileProblem.BAD_VALUE, "32 bytes that are no such key", type));
+                return secret.orElseThrow(
+                        () -> notOfType(FileProblem.BAD_VALUE, "32 bytes that are no such key", type));
             }
         }
         text.seed().ifPresent(SecretSeed::destroy);

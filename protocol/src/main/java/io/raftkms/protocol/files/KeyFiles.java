@@ -87,7 +87,8 @@ public final class KeyFiles {
             return text.seed().orElseThrow();
         }
         text.seed().ifPresent(SecretSeed::destroy);
-        Optional<JsonFields> identity = text.form() == Form.JSON ? NodeIdentityFile.in(kind, content) : Optional.empty();
+        Optional<JsonFields> identity =
+                text.form() == Form.JSON ? NodeIdentityFile.in(kind, content) : Optional.empty();
         if (identity.isPresent() && kind == FileKind.IDENTITY_KEY) {
             return NodeIdentityFile.seed(identity.get());
         }

@@ -41,7 +41,8 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         Optional<byte[]> bytes = hex.or(() -> Base64Text.decode(joined));
         try {
             if (marked && hex.isPresent()) {
-                return new KeyText(Form.ETHEREUM, ForeignText.describe(text), Optional.of(SecretSeed.copyOf(hex.get())));
+                return new KeyText(
+                        Form.ETHEREUM, ForeignText.describe(text), Optional.of(SecretSeed.copyOf(hex.get())));
             }
             if (bytes.isPresent() && bytes.get().length > 0) {
                 return ofBytes(bytes.get(), hex.isPresent());

@@ -58,9 +58,9 @@ final class KeyTypeNames {
      */
     static Optional<KeyType> publicType(String name, int length) {
         return Arrays.stream(KeyType.values())
-                .filter(type -> List.of(type.wireName(), ofPublic(type), ofCosmos(type))
-                                .contains(name)
-                        || (type == KeyType.ED25519 && name.equals(AMINO_PUBLIC)))
+                .filter(type ->
+                        List.of(type.wireName(), ofPublic(type), ofCosmos(type)).contains(name)
+                                || (type == KeyType.ED25519 && name.equals(AMINO_PUBLIC)))
                 .findFirst()
                 .map(type -> type.onSecp256k1() && length == KeyType.SECP256K1_ETH_UNCOMPRESSED.publicKeyBytes()
                         ? KeyType.SECP256K1_ETH_UNCOMPRESSED

@@ -8,7 +8,8 @@ import java.util.Optional;
  * public key and address. It identifies a connection, and is never a consensus key.
  */
 final class NodeIdentityFile {
-    static final String FOUND = "the identity.json of cosmos/kms or a node_key.json, which only identifies a connection";
+    static final String FOUND =
+            "the identity.json of cosmos/kms or a node_key.json, which only identifies a connection";
 
     private NodeIdentityFile() {}
 

@@ -94,7 +94,10 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
     public byte[] encode() {
         KeyType type = publicKey.type();
         return encode(
-                ConsensusAddress.of(publicKey).hex(), "type", KeyTypeNames.ofPublic(type), KeyTypeNames.ofPrivate(type));
+                ConsensusAddress.of(publicKey).hex(),
+                "type",
+                KeyTypeNames.ofPublic(type),
+                KeyTypeNames.ofPrivate(type));
     }
 
     /**
@@ -173,9 +176,8 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
 
     private static FileFormatException unsupported(JsonFields privateKey, String type) {
         String found = TYPE_NAME.matcher(type).matches() ? "a key of type " + type : "a text that names no key type";
-        String known = Arrays.stream(KeyType.values())
-                .map(KeyTypeNames::ofPrivate)
-                .collect(Collectors.joining(", "));
+        String known =
+                Arrays.stream(KeyType.values()).map(KeyTypeNames::ofPrivate).collect(Collectors.joining(", "));
         return privateKey.error(FileProblem.UNSUPPORTED_KEY, typeField(privateKey), found, "one of " + known);
     }
 

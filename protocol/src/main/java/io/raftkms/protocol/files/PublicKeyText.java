@@ -1,15 +1,15 @@
 package io.raftkms.protocol.files;
 
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.files.KeyText.Base64Text;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import com.google.protobuf.ByteString;
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.KeyText.Base64Text;
-import java.util.Base64;
-import java.util.HexFormat;
 
 /**
  * The forms in which other programs show a consensus public key; tmkms' {@code key_format} selects one of three.
@@ -29,9 +29,18 @@ public final class PublicKeyText {
 
     /** The fields in which answers of nodes and of the Cosmos SDK nest a validator's key. */
     private static final List<String> WRAPPERS = List.of(
-            "result", "validator_info", "ValidatorInfo", "validator", "validator_key", "consensus_pubkey", "pub_key", "pubkey", "PubKey");
+            "result",
+            "validator_info",
+            "ValidatorInfo",
+            "validator",
+            "validator_key",
+            "consensus_pubkey",
+            "pub_key",
+            "pubkey",
+            "PubKey");
 
-    private static final List<String> VALUES = List.of("public_key", "publicKey", "pub_key", "consensus_pubkey", "key", "value");
+    private static final List<String> VALUES =
+            List.of("public_key", "publicKey", "pub_key", "consensus_pubkey", "key", "value");
     private static final List<String> TYPES = List.of("@type", "type", "key_type", "keyType");
 
     private PublicKeyText() {}
@@ -66,7 +75,8 @@ public final class PublicKeyText {
         if (inner.isPresent()) {
             return ofJson(json.object(inner.get()));
         }
-        String value = json.text(VALUES.stream().filter(json::isText).findFirst().orElse("key"), "a public key");
+        String value =
+                json.text(VALUES.stream().filter(json::isText).findFirst().orElse("key"), "a public key");
         Optional<String> typeField = TYPES.stream().filter(json::isText).findFirst();
         if (typeField.isEmpty()) {
             return ofText(value);
@@ -84,14 +94,17 @@ public final class PublicKeyText {
                     .filter(amino.get()::startsWith)
                     .findFirst()
                     .map(prefix -> ConsensusPublicKey.ofBytes(amino.get().substring(prefix.size())))
-                    .orElseThrow(() -> new IllegalArgumentException("this bech32 text is no key; an address is not enough"));
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("this bech32 text is no key; an address is not enough"));
         }
         int digits = text.indexOf(':') + 1;
         ByteString bytes = bytes(text.substring(digits));
         if (bytes.size() == COMPRESSED_BLS_BYTES) {
-            throw new IllegalArgumentException("48 bytes may be a compressed BLS12-381 key; give its uncompressed form");
+            throw new IllegalArgumentException(
+                    "48 bytes may be a compressed BLS12-381 key; give its uncompressed form");
         }
-        return ConsensusPublicKey.ofHex(text.substring(0, digits) + HexFormat.of().formatHex(bytes.toByteArray()));
+        return ConsensusPublicKey.ofHex(
+                text.substring(0, digits) + HexFormat.of().formatHex(bytes.toByteArray()));
     }
 
     private static ByteString bytes(String text) {
@@ -107,7 +120,8 @@ public final class PublicKeyText {
 
     /** Upper-case hexadecimal, after the key's {@link ConsensusPublicKey#typePrefix}. */
     public static String hex(ConsensusPublicKey key) {
-        return key.typePrefix() + HexFormat.of().withUpperCase().formatHex(key.bytes().toByteArray());
+        return key.typePrefix()
+                + HexFormat.of().withUpperCase().formatHex(key.bytes().toByteArray());
     }
 
     /** Base64, as in {@code priv_validator_key.json} and genesis files. */

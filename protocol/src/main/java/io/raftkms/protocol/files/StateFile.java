@@ -1,7 +1,5 @@
 package io.raftkms.protocol.files;
 
-import io.raftkms.protocol.signbytes.CanonicalMessage;
-import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.SignatureVerifier;
@@ -9,6 +7,7 @@ import io.raftkms.protocol.files.KeyText.Base64Text;
 import io.raftkms.protocol.files.StateFile.PrivValidatorStateFile.Signed;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import java.nio.charset.StandardCharsets;
@@ -17,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The state file of a signer, written by any of the supported programs: its last signed position. */
 public sealed interface StateFile {

@@ -47,7 +47,8 @@ record Berachain() implements Network {
 
     @Override
     public Optional<String> caveat() {
-        return Optional.of("beacon-kit signs its beacon blocks with the key file on the node, so keep that file there.");
+        return Optional.of(
+                "beacon-kit signs its beacon blocks with the key file on the node, so keep that file there.");
     }
 
     @Override
@@ -107,7 +108,8 @@ record Berachain() implements Network {
 
     @Override
     public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
-        return Optional.of(new SignRawBytes(chainId, signBytes, ROOT)).filter(root -> fault(root).isEmpty());
+        return Optional.of(new SignRawBytes(chainId, signBytes, ROOT))
+                .filter(root -> fault(root).isEmpty());
     }
 
     /** 4 and 5 are for the block, 6 and 7 for nil; the first of each pair has the aggregate, the second no signature. */
@@ -157,7 +159,13 @@ record Berachain() implements Network {
         public List<PrivvalRequest.OfChain> forbidden(String chainId, long height) {
             // With a chain id of 18 characters, a nil vote in round 0 has 32 bytes.
             ByteString nilVote = new CanonicalVote(
-                            Step.PREVOTE.messageType(), height, 0, BlockId.NIL, GoTime.ZERO, "another-chain-0001", false)
+                            Step.PREVOTE.messageType(),
+                            height,
+                            0,
+                            BlockId.NIL,
+                            GoTime.ZERO,
+                            "another-chain-0001",
+                            false)
                     .signBytes();
             return List.of(
                     new SignRawBytes(chainId, nilVote, ROOT),
@@ -175,7 +183,8 @@ record Berachain() implements Network {
         public PrivvalReply decode(PrivvalRequest asked, ByteString validatorAddress, byte[] body)
                 throws UndecodableMessageException {
             PrivvalReply reply = ReplyCodec.decode(body);
-            if (reply instanceof PrivvalReply.SignedVote vote && !vote.timestamp().equals(GoTime.ZERO)) {
+            if (reply instanceof PrivvalReply.SignedVote vote
+                    && !vote.timestamp().equals(GoTime.ZERO)) {
                 throw UndecodableMessageException.malformed("the vote in the reply has a time");
             }
             return reply;

@@ -65,7 +65,9 @@ record Celestia() implements Network {
 
     @Override
     public List<String> kinds() {
-        return Arrays.stream(CelestiaPayload.values()).map(CelestiaPayload::uniqueId).toList();
+        return Arrays.stream(CelestiaPayload.values())
+                .map(CelestiaPayload::uniqueId)
+                .toList();
     }
 
     @Override
@@ -86,8 +88,10 @@ record Celestia() implements Network {
     public Optional<SignRawBytes> requestOf(String chainId, ByteString signBytes) {
         return SignBytes.fieldsOfCelestiaRawBytes(signBytes)
                 .flatMap(fields -> RequestCodec.celestia(new RawBytes(fields)))
-                .filter(request -> !request.rawBytes().isEmpty() && !request.uniqueId().isEmpty())
-                .filter(request -> request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
+                .filter(request ->
+                        !request.rawBytes().isEmpty() && !request.uniqueId().isEmpty())
+                .filter(request ->
+                        request.chainId().equals(chainId) && signBytes(request).equals(signBytes));
     }
 
     @Override

@@ -2,9 +2,9 @@ package io.raftkms.protocol.network;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.Sha256;
+import io.raftkms.protocol.privval.Answered;
 import io.raftkms.protocol.privval.Dialect;
 import io.raftkms.protocol.privval.Fields;
-import io.raftkms.protocol.privval.Answered;
 import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.Ping;
@@ -72,7 +72,8 @@ record Greenfield() implements Network {
         }
         try {
             if (message instanceof Ping ping && !Fields.bytes(ping.body(), 2).isEmpty()) {
-                return reveal(Fields.bytes(ping.body(), 2).toStringUtf8(), Fields.number(Fields.bytes(ping.body(), 1), 1));
+                return reveal(
+                        Fields.bytes(ping.body(), 2).toStringUtf8(), Fields.number(Fields.bytes(ping.body(), 1), 1));
             }
             return message;
         } catch (UndecodableMessageException otherLayout) {
@@ -124,7 +125,8 @@ record Greenfield() implements Network {
 
     @Override
     public byte[] refusal(int code, String description) {
-        return Fields.of(8, Fields.of(2, ReplyCodec.errorMessage(code, description))).toByteArray();
+        return Fields.of(8, Fields.of(2, ReplyCodec.errorMessage(code, description)))
+                .toByteArray();
     }
 
     @Override
@@ -134,7 +136,10 @@ record Greenfield() implements Network {
 
     private static SignRawBytes reveal(String chainId, long height) {
         return new SignRawBytes(
-                chainId, ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(height).array()), REVEAL);
+                chainId,
+                ByteString.copyFrom(
+                        ByteBuffer.allocate(Long.BYTES).putLong(height).array()),
+                REVEAL);
     }
 
     private static long height(SignRawBytes reveal) {
@@ -167,7 +172,8 @@ record Greenfield() implements Network {
                 return RequestCodec.encode(new Ping(Fields.of(1, Fields.of(1, height(reveal)))
                         .concat(Fields.of(2, ByteString.copyFromUtf8(reveal.chainId())))));
             }
-            return RequestCodec.encode(request instanceof Ping ? new RawBytes(ByteString.EMPTY) : request, validatorAddress);
+            return RequestCodec.encode(
+                    request instanceof Ping ? new RawBytes(ByteString.EMPTY) : request, validatorAddress);
         }
 
         @Override

@@ -55,7 +55,8 @@ record Polygon() implements Network {
 
     @Override
     public Optional<String> caveat() {
-        return Optional.of("heimdalld signs bridge transactions with the key file on the node, so keep that file there.");
+        return Optional.of(
+                "heimdalld signs bridge transactions with the key file on the node, so keep that file there.");
     }
 
     @Override
@@ -109,7 +110,8 @@ record Polygon() implements Network {
             return sign.vote()
                     .secondExtension()
                     .filter(bytes -> !bytes.isEmpty()
-                            && !bytes.equals(placeholder(sign.chainId(), sign.vote().height()))
+                            && !bytes.equals(
+                                    placeholder(sign.chainId(), sign.vote().height()))
                             && !isCheckpoint(bytes))
                     .map(bytes -> "the second vote extension of " + bytes.size()
                             + " bytes is neither a checkpoint nor the placeholder for this height and chain");
@@ -127,12 +129,14 @@ record Polygon() implements Network {
     }
 
     private static boolean lacksSecondExtension(SignVote request) {
-        return request.vote().isPrecommitForBlock() && request.vote().secondExtension().isEmpty();
+        return request.vote().isPrecommitForBlock()
+                && request.vote().secondExtension().isEmpty();
     }
 
     private static ByteString placeholder(String chainId, long height) {
         return PLACEHOLDER
-                .concat(ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(height).array()))
+                .concat(ByteString.copyFrom(
+                        ByteBuffer.allocate(Long.BYTES).putLong(height).array()))
                 .concat(ByteString.copyFromUtf8("|" + chainId));
     }
 
@@ -147,7 +151,9 @@ record Polygon() implements Network {
         @Override
         public PrivvalRequest.Sign asks(PrivvalRequest.Sign stock) {
             if (stock instanceof SignProposal sign) {
-                return new SignProposal(sign.chainId(), sign.proposal().withBlobId(sign.proposal().blockId()));
+                return new SignProposal(
+                        sign.chainId(),
+                        sign.proposal().withBlobId(sign.proposal().blockId()));
             }
             SignVote sign = (SignVote) stock;
             long height = sign.vote().height();
@@ -160,12 +166,18 @@ record Polygon() implements Network {
         public List<PrivvalRequest.OfChain> forbidden(String chainId, long height) {
             ByteString hash = ByteString.copyFrom(Sha256.of(new byte[0]));
             Vote precommit = new Vote(
-                    Step.PRECOMMIT.messageType(), height, 0, new BlockId(hash, 1, hash), Instant.EPOCH, ByteString.EMPTY);
+                    Step.PRECOMMIT.messageType(),
+                    height,
+                    0,
+                    new BlockId(hash, 1, hash),
+                    Instant.EPOCH,
+                    ByteString.EMPTY);
             return Stream.of(
                             SignBytes.vote(chainId, precommit),
                             placeholder(chainId, height + 1),
                             checkpoint(ByteString.fromHex("01f8")))
-                    .<PrivvalRequest.OfChain>map(bytes -> new SignVote(chainId, precommit.withSecondExtension(bytes), false))
+                    .<PrivvalRequest.OfChain>map(
+                            bytes -> new SignVote(chainId, precommit.withSecondExtension(bytes), false))
                     .toList();
         }
 

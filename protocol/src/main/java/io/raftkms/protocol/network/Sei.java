@@ -10,7 +10,6 @@ import io.raftkms.protocol.privval.Fields;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.PrivvalRequest.SignProposal;
 import io.raftkms.protocol.privval.RequestCodec;
-import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -45,7 +44,8 @@ record Sei() implements Network {
         if (answer.has("code") && answer.has("message")) {
             return envelope.set("error", answer);
         }
-        JsonNode stock = Stream.of("node_info", "signed_header", "validators", "round_state").anyMatch(answer::has)
+        JsonNode stock = Stream.of("node_info", "signed_header", "validators", "round_state")
+                        .anyMatch(answer::has)
                 ? envelope.set("result", answer)
                 : answer;
         for (JsonNode round : stock.path("result").path("round_state").path("height_vote_set")) {

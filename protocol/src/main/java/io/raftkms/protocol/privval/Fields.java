@@ -24,7 +24,8 @@ public final class Fields {
     public static ByteString bytes(ByteString message, int... path) throws UndecodableMessageException {
         ByteString found = message;
         for (int number : path) {
-            ByteString value = find(found, number, WireFormat.WIRETYPE_LENGTH_DELIMITED).value();
+            ByteString value =
+                    find(found, number, WireFormat.WIRETYPE_LENGTH_DELIMITED).value();
             found = value.isEmpty() ? value : value.substring(varintSize(value));
         }
         return found;
@@ -89,7 +90,8 @@ public final class Fields {
                     throw new UndecodableMessageException(Reason.MALFORMED, "group that ends without a beginning");
                 }
                 if (WireFormat.getTagFieldNumber(tag) == number) {
-                    if (WireFormat.getTagWireType(tag) != wireType || !found.value().isEmpty()) {
+                    if (WireFormat.getTagWireType(tag) != wireType
+                            || !found.value().isEmpty()) {
                         throw new UndecodableMessageException(
                                 Reason.MALFORMED, "field " + number + " is repeated or has the wrong wire type");
                     }
@@ -112,7 +114,10 @@ public final class Fields {
     }
 
     private static ByteString write(int number, Field.Builder field) {
-        return UnknownFieldSet.newBuilder().addField(number, field.build()).build().toByteString();
+        return UnknownFieldSet.newBuilder()
+                .addField(number, field.build())
+                .build()
+                .toByteString();
     }
 
     private static UndecodableMessageException notProtobuf(IOException cause) {

@@ -39,8 +39,7 @@ public final class ReplyCodec {
             case SECP256K1 -> original.setSecp256K1(key.bytes());
             case BLS12_381, SECP256K1_ETH_UNCOMPRESSED -> original.setBls12381(key.bytes());
             case ML_DSA_65 -> original.setMldsa65(key.bytes());
-            case SECP256K1_ETH ->
-                original.setSecp256K1Eth(key.bytes());
+            case SECP256K1_ETH -> original.setSecp256K1Eth(key.bytes());
         }
         PrivvalWire.Message.Builder envelope = PrivvalWire.Message.newBuilder();
         envelope.getPubKeyResponseBuilder()

@@ -38,7 +38,8 @@ public final class RequestCodec {
             case PUB_KEY_REQUEST -> new PubKey(envelope.getPubKeyRequest().getChainId());
             case SIGN_VOTE_REQUEST -> signVote(envelope.getSignVoteRequest());
             case SIGN_PROPOSAL_REQUEST -> signProposal(envelope.getSignProposalRequest());
-            case PING_REQUEST -> new Ping(Fields.bytes(ByteString.copyFrom(body), PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER));
+            case PING_REQUEST ->
+                new Ping(Fields.bytes(ByteString.copyFrom(body), PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER));
             case RAW_BYTES_REQUEST -> new RawBytes(envelope.getRawBytesRequest());
             default -> throw Envelope.wrongDirection(envelope, "request");
         };
@@ -92,14 +93,16 @@ public final class RequestCodec {
             BlockId blob = sign.proposal().blobId();
             if (!blob.isNil()) {
                 ByteString field = Fields.of(8, WireFields.toWire(blob).toByteString());
-                return Fields.append(envelope.build().toByteString(), field, 5, 1).toByteArray();
+                return Fields.append(envelope.build().toByteString(), field, 5, 1)
+                        .toByteArray();
             }
         } else if (request instanceof RawBytes raw) {
             envelope.setRawBytesRequest(raw.body());
         } else if (request instanceof SignRawBytes sign) {
             envelope.setRawBytesRequest(body(sign));
         } else {
-            return Fields.of(PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER, ((Ping) request).body()).toByteArray();
+            return Fields.of(PrivvalWire.Message.PING_REQUEST_FIELD_NUMBER, ((Ping) request).body())
+                    .toByteArray();
         }
         return envelope.build().toByteArray();
     }

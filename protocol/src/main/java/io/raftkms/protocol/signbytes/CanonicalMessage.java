@@ -94,13 +94,20 @@ public sealed interface CanonicalMessage {
         }
 
         /** A dated vote. */
-        public CanonicalVote(int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId) {
+        public CanonicalVote(
+                int messageType, long height, long round, BlockId blockId, Instant timestamp, String chainId) {
             this(messageType, height, round, blockId, timestamp, chainId, true);
         }
 
         public static CanonicalVote of(String chainId, Vote vote) {
             return new CanonicalVote(
-                    vote.messageType(), vote.height(), vote.round(), vote.blockId(), vote.timestamp(), chainId, vote.dated());
+                    vote.messageType(),
+                    vote.height(),
+                    vote.round(),
+                    vote.blockId(),
+                    vote.timestamp(),
+                    chainId,
+                    vote.dated());
         }
 
         /** The same vote, signed without a time. */
@@ -168,7 +175,8 @@ public sealed interface CanonicalMessage {
         }
 
         /** A proposal without a blob. */
-        public CanonicalProposal(long height, long round, long polRound, BlockId blockId, Instant timestamp, String chainId) {
+        public CanonicalProposal(
+                long height, long round, long polRound, BlockId blockId, Instant timestamp, String chainId) {
             this(height, round, polRound, blockId, timestamp, chainId, BlockId.NIL);
         }
 

@@ -63,7 +63,8 @@ public final class SignBytes {
             return Optional.empty();
         }
         try {
-            return Optional.of(bytes.substring(CELESTIA_DOMAIN.size()).newCodedInput().readBytes());
+            return Optional.of(
+                    bytes.substring(CELESTIA_DOMAIN.size()).newCodedInput().readBytes());
         } catch (IOException e) {
             return Optional.empty();
         }

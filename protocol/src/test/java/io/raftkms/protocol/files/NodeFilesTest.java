@@ -77,8 +77,8 @@ class NodeFilesTest {
 
     @Test
     void stateOfASecp256k1ethKeyIsForeignToSecp256k1WithTheSameBytes() throws Exception {
-        ConsensusPublicKey plain =
-                new ConsensusPublicKey(KeyType.SECP256K1, publicKey("secp256k1eth").bytes());
+        ConsensusPublicKey plain = new ConsensusPublicKey(
+                KeyType.SECP256K1, publicKey("secp256k1eth").bytes());
 
         assertThat(ImportedState.of(StateFile.parse(stateFile("secp256k1eth")), "stock40-test-1", plain))
                 .isInstanceOf(ImportedState.Foreign.class);

@@ -42,7 +42,8 @@ class PublicKeyTextTest {
     void readsBech32OfBothAminoVersions() throws Exception {
         ConsensusPublicKey key = PrivValidatorKeyFile.parse(Vectors.read("nodefiles/gno/priv_validator_key.json"))
                 .publicKey();
-        String gno = "gpub1pggj7ard9eg82cjtv4u52epjx56nzwgjyg9zpq4xa23u9a5gx94rhjt3dwvypyth20u8erhrjzkl98q6m2na5qgahtwpx7";
+        String gno =
+                "gpub1pggj7ard9eg82cjtv4u52epjx56nzwgjyg9zpq4xa23u9a5gx94rhjt3dwvypyth20u8erhrjzkl98q6m2na5qgahtwpx7";
 
         assertThat(PublicKeyText.parse(PublicKeyText.bech32(key, "cosmosvalconspub")))
                 .isEqualTo(key);

@@ -97,7 +97,10 @@ class StateFileVectorsTest {
         String dir = "secp256k1-after-prevote";
         Signed last = state(dir).last().orElseThrow();
 
-        assertThat(Secp256k1.sign(key(dir).publicKey(), key(dir).secret().copy(), last.signBytes().toByteArray()))
+        assertThat(Secp256k1.sign(
+                        key(dir).publicKey(),
+                        key(dir).secret().copy(),
+                        last.signBytes().toByteArray()))
                 .isEqualTo(last.signature().toByteArray());
     }
 

@@ -172,8 +172,9 @@ class AllowListTest {
         return Arbitraries.oneOf(
                 bytes(1, 100).map(content -> withLength(Fields.of(1, content))),
                 bytes(125, 125),
-                bytes(1, 100).map(content -> ByteString.copyFromUtf8("celestia-fibre-tls:0")
-                        .concat(withLength(content))),
+                bytes(1, 100)
+                        .map(content ->
+                                ByteString.copyFromUtf8("celestia-fibre-tls:0").concat(withLength(content))),
                 // Of all roots, only some that begin with their own length are refused.
                 bytes(32, 32).filter(root -> root.byteAt(0) != 31),
                 Arbitraries.longs().greaterOrEqual(1).map(AllowListTest::height),
@@ -184,7 +185,8 @@ class AllowListTest {
     /** All bytes that a node gets signed by sending this payload in any way, or by asking for a share of it. */
     private static List<ByteString> obtainable(ByteString payload) {
         List<ByteString> signed = new ArrayList<>();
-        allowedRequests(payload).forEach(request -> signed.add(Network.of(request).signBytes(request)));
+        allowedRequests(payload)
+                .forEach(request -> signed.add(Network.of(request).signBytes(request)));
         for (Network network : Network.all()) {
             network.requestOf(CHAIN, payload)
                     .filter(request -> network.violation(request).isEmpty())
@@ -215,7 +217,8 @@ class AllowListTest {
     }
 
     private static ByteString height(long height) {
-        return ByteString.copyFrom(ByteBuffer.allocate(Long.BYTES).putLong(height).array());
+        return ByteString.copyFrom(
+                ByteBuffer.allocate(Long.BYTES).putLong(height).array());
     }
 
     /** For fewer than 128 bytes. */

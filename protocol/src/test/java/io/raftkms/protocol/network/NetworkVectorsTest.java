@@ -66,7 +66,8 @@ class NetworkVectorsTest {
         /** A network that signs as upstream does may be recorded with any key type; the key file names it. */
         static Recording of(Network network, JsonNode root) {
             JsonNode file = root.path("key_file").path("priv_key");
-            byte[] secret = Arrays.copyOf(Base64.getDecoder().decode(file.path("value").asText()), SecretSeed.BYTES);
+            byte[] secret =
+                    Arrays.copyOf(Base64.getDecoder().decode(file.path("value").asText()), SecretSeed.BYTES);
             KeyType type = file.path("type").asText().equals("tendermint/PrivKeySecp256k1eth")
                     ? KeyType.SECP256K1_ETH
                     : network.node().keyType();
@@ -111,7 +112,8 @@ class NetworkVectorsTest {
             address = ConsensusAddress.of(recording.key()).bytes();
             asked = hex(json.get("request")).toByteArray();
             answered = hex(json.get("reply"));
-            json.get("signed").forEach(one -> theirs.add(new Signed(hex(one.get("sign_bytes")), hex(one.get("signature")))));
+            json.get("signed")
+                    .forEach(one -> theirs.add(new Signed(hex(one.get("sign_bytes")), hex(one.get("signature")))));
         }
 
         void replay() throws Exception {
@@ -146,7 +148,8 @@ class NetworkVectorsTest {
         private void publicKey(PrivvalRequest.PubKey request) throws Exception {
             ByteString reply = ByteString.copyFrom(ReplyCodec.pubKey(recording.key()));
             assertThat(UnknownFieldSet.parseFrom(Fields.bytes(reply, 2)).asMap())
-                    .containsAllEntriesOf(UnknownFieldSet.parseFrom(Fields.bytes(answered, 2)).asMap());
+                    .containsAllEntriesOf(
+                            UnknownFieldSet.parseFrom(Fields.bytes(answered, 2)).asMap());
             assertThat(((PrivvalReply.PubKey) decode(request, answered)).readBy(node.dialect()))
                     .contains(recording.key());
         }
@@ -161,8 +164,8 @@ class NetworkVectorsTest {
                     sign(network.signBytes(request)),
                     vote.timestamp(),
                     extended
-                            ? Optional.of(sign(
-                                    SignBytes.extension(request.chainId(), vote.height(), vote.round(), vote.extension())))
+                            ? Optional.of(sign(SignBytes.extension(
+                                    request.chainId(), vote.height(), vote.round(), vote.extension())))
                             : Optional.empty(),
                     network.secondExtension(request).map(network::signBytes).map(this::sign));
 

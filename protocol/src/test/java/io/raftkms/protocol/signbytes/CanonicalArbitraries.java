@@ -70,7 +70,8 @@ public final class CanonicalArbitraries {
         Arbitrary<CanonicalMessage> extensions = Combinators.combine(
                         bytes(0, 300), Arbitraries.longs(), Arbitraries.longs(), chainIds())
                 .as(CanonicalExtension::new);
-        Arbitrary<CanonicalMessage> undated = ofChain(votes(), chain -> vote -> CanonicalVote.of(chain, vote.undated()));
+        Arbitrary<CanonicalMessage> undated =
+                ofChain(votes(), chain -> vote -> CanonicalVote.of(chain, vote.undated()));
         Arbitrary<CanonicalMessage> withBlobs = ofChain(
                 Combinators.combine(proposals(), blockIds()).as(Proposal::withBlobId),
                 chain -> proposal -> CanonicalProposal.of(chain, proposal));

@@ -99,10 +99,14 @@ final class ValidatorNodeDecoders {
     private static Voter request(Network network, byte[] bytes) throws UndecodableMessageException {
         PrivvalRequest message = network.decode(bytes);
         PrivvalRequest request = Network.ofMessage(message).orElse(network).read(message, "chain-1");
-        if (RequestLimits.violation(request).or(() -> network.violation(request)).isEmpty()) {
+        if (RequestLimits.violation(request)
+                .or(() -> network.violation(request))
+                .isEmpty()) {
             Optional<SignRawBytes> raw = request instanceof SignVote vote
                     ? network.secondExtension(vote)
-                    : Optional.of(request).filter(SignRawBytes.class::isInstance).map(SignRawBytes.class::cast);
+                    : Optional.of(request)
+                            .filter(SignRawBytes.class::isInstance)
+                            .map(SignRawBytes.class::cast);
             if (raw.map(network::signBytes).flatMap(CanonicalMessage::parse).isPresent()) {
                 throw new IllegalStateException(network.title() + " allows sign bytes as raw bytes");
             }

@@ -1,8 +1,8 @@
 package io.raftkms.signer.config;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.Bech32;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Place;
@@ -172,7 +172,9 @@ public record ChainSettings(
 
     /** The bech32 prefix of the chain's consensus addresses; empty if it is unknown. */
     public Optional<String> addressPrefix() {
-        return namedPrefix.or(() -> AddressPrefix.of(keyFormat)).or(() -> AddressPrefix.ofChainId(id))
+        return namedPrefix
+                .or(() -> AddressPrefix.of(keyFormat))
+                .or(() -> AddressPrefix.ofChainId(id))
                 .or(() -> network().addressPrefix(id));
     }
 

@@ -1,8 +1,8 @@
 package io.raftkms.signer.config;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ConfigurationReading.Problem;
 import io.raftkms.signer.config.ConfigurationReading.Spot;
 import io.raftkms.signer.config.Section.Entry;

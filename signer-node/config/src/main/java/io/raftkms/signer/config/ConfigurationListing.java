@@ -120,7 +120,9 @@ public final class ConfigurationListing {
                 ? configuration.chain(section.value(ChainSettings.ID)).flatMap(ChainSettings::namedNetwork)
                 : Optional.empty();
         if (implied.isPresent()) {
-            line(NetworkSetting.line(implied.get()), section.has(ChainSettings.RAW_BYTES) ? "raw_bytes" : "the chain id");
+            line(
+                    NetworkSetting.line(implied.get()),
+                    section.has(ChainSettings.RAW_BYTES) ? "raw_bytes" : "the chain id");
         } else if (key.byDefault().isPresent()) {
             boolean isFile = key.byDefault().get() instanceof Path;
             line(

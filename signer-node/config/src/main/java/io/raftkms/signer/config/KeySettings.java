@@ -501,7 +501,16 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.pkcs11]]",
                 "A key in a device with a [PKCS#11](keys.md#pkcs11) module.",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, MODULE, TOKEN, LABEL_OF_KEY, ID, PIN_FILE));
+                List.of(
+                        KeyUse.CHAIN_IDS,
+                        KeyUse.NAME,
+                        KeyUse.ALGORITHM,
+                        KeyUse.PUBLIC_KEY,
+                        MODULE,
+                        TOKEN,
+                        LABEL_OF_KEY,
+                        ID,
+                        PIN_FILE));
 
         static Optional<KeySettings> read(Section section) {
             if (!section.has(LABEL_OF_KEY) && !section.has(ID)) {
@@ -558,7 +567,10 @@ public sealed interface KeySettings {
                 Optional<String> region = section.read(REGION);
                 String derived = "awskms:" + region.map(name -> name + "/").orElse("") + section.value(KEY);
                 return new AwsKmsSettings(
-                        KeyUse.read(section, derived, KeyUse.ALGORITHM), section.value(KEY), region, section.read(ENDPOINT));
+                        KeyUse.read(section, derived, KeyUse.ALGORITHM),
+                        section.value(KEY),
+                        region,
+                        section.read(ENDPOINT));
             });
         }
     }
@@ -591,7 +603,14 @@ public sealed interface KeySettings {
         static final Table TABLE = new Table(
                 "[[providers.gcpkms]]",
                 "A key in [Google Cloud KMS](keys.md#google-cloud-kms).",
-                List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, KEY, CREDENTIALS, ENDPOINT));
+                List.of(
+                        KeyUse.CHAIN_IDS,
+                        KeyUse.NAME,
+                        KeyUse.ALGORITHM,
+                        KeyUse.PUBLIC_KEY,
+                        KEY,
+                        CREDENTIALS,
+                        ENDPOINT));
 
         static Optional<KeySettings> read(Section section) {
             HttpAddress.requireSafe(section, ENDPOINT, "a token would be readable on the way");

@@ -58,8 +58,10 @@ public record ValidatorSettings(
     static final Key<Boolean> RECONNECT = Key.unused("reconnect", ValueTypes.bool(), "raftkms always reconnects.");
     static final Key<Integer> TIMEOUT =
             Key.unused("timeout", ValueTypes.integer(0, 65_535), "Timeouts follow the node's own limits.");
-    static final Key<String> PROTOCOL_VERSION =
-            Key.unused("protocol_version", ValueTypes.text(32), "The version of CometBFT is recognized. Some forks need `network` in `[[chain]]`.");
+    static final Key<String> PROTOCOL_VERSION = Key.unused(
+            "protocol_version",
+            ValueTypes.text(32),
+            "The version of CometBFT is recognized. Some forks need `network` in `[[chain]]`.");
 
     static final Table TABLE = new Table(
             "[[validator]]",

@@ -1,6 +1,5 @@
 package io.raftkms.signer.config;
 
-import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -8,6 +7,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.ChainSettings.TmkmsState;
 import io.raftkms.signer.config.ConfigurationReading.Notice;
 import io.raftkms.signer.config.ConfigurationReading.Problem;

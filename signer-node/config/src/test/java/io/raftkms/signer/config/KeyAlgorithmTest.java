@@ -64,7 +64,9 @@ class KeyAlgorithmTest {
     void refusesWhatDoesNotFit(String provider, String algorithm, String publicKey, String cause) {
         ConfigurationReading.Invalid read = (ConfigurationReading.Invalid) parse(provider, algorithm, publicKey);
 
-        assertThat(read.problems()).singleElement().satisfies(one -> assertThat(one.text()).contains(cause));
+        assertThat(read.problems())
+                .singleElement()
+                .satisfies(one -> assertThat(one.text()).contains(cause));
     }
 
     private static ConfigurationReading parse(String provider, String algorithm, String publicKey) {

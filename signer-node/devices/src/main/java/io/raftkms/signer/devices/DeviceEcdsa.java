@@ -30,8 +30,8 @@ public final class DeviceEcdsa {
             .collect(Collectors.joining(" or ", "set `algorithm` to the key type of the chain: ", ""));
 
     /** What precedes a point in a SubjectPublicKeyInfo (RFC 5480): an uncompressed one, and a compressed one. */
-    private static final List<String> KEY_INFO_HEADS = List.of(
-            "3056301006072a8648ce3d020106052b8104000a034200", "3036301006072a8648ce3d020106052b8104000a032200");
+    private static final List<String> KEY_INFO_HEADS =
+            List.of("3056301006072a8648ce3d020106052b8104000a034200", "3036301006072a8648ce3d020106052b8104000a032200");
 
     /** A sequence of two integers of 33 bytes. */
     private static final int LONGEST_DER = 72;

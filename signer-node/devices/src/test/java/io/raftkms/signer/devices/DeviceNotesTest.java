@@ -66,7 +66,9 @@ class DeviceNotesTest {
             byte[] whole = Files.readAllBytes(all.get(0));
             for (int length = 0; length < whole.length; length++) {
                 Files.write(all.get(0), Arrays.copyOf(whole, length));
-                assertThat(notes.publicKey(NAME, KeyType.ED25519)).as("of " + length + " bytes").isEmpty();
+                assertThat(notes.publicKey(NAME, KeyType.ED25519))
+                        .as("of " + length + " bytes")
+                        .isEmpty();
             }
         }
     }

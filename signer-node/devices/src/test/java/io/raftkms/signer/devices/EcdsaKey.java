@@ -43,8 +43,8 @@ public final class EcdsaKey {
 
     /** The private key in PKCS#8. */
     public static String pem() {
-        byte[] der = HexFormat.of()
-                .parseHex("303e020100301006072a8648ce3d020106052b8104000a042730250201010420" + SECRET);
+        byte[] der =
+                HexFormat.of().parseHex("303e020100301006072a8648ce3d020106052b8104000a042730250201010420" + SECRET);
         return "-----BEGIN PRIVATE KEY-----\n" + Base64.getMimeEncoder().encodeToString(der)
                 + "\n-----END PRIVATE KEY-----\n";
     }

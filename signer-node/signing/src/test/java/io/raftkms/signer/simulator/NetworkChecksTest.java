@@ -1,9 +1,9 @@
 package io.raftkms.signer.simulator;
 
-import io.raftkms.signer.signing.link.Dialer.Transport;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.signing.link.Dialer.Transport;
 import io.raftkms.signer.signing.link.LinkFixture;
 import io.raftkms.signer.signing.link.LinkMode;
 import io.raftkms.signer.signing.link.LinkSettings;
@@ -43,7 +43,8 @@ class NetworkChecksTest {
     /** Runs one check with a node of Greenfield, against a link with this setting. */
     private Result check(String name, Network setting) throws Exception {
         SimulatedValidator node = fixture.node(LinkFixture.tcp("node").withNetwork(GREENFIELD));
-        LinkSettings stock = fixture.link(node.name(), LinkFixture.address(node.address(), Optional.empty()), LinkMode.ALL);
+        LinkSettings stock =
+                fixture.link(node.name(), LinkFixture.address(node.address(), Optional.empty()), LinkMode.ALL);
         fixture.member(
                 Transport.available(),
                 fixture.signatures,

@@ -83,7 +83,9 @@ public final class ConformanceList {
         probe.startChain();
         List<Result> results = new ArrayList<>();
         String gone = "";
-        for (Check check : checks(probe.node().network()).filter(one -> wanted.test(one.name())).toList()) {
+        for (Check check : checks(probe.node().network())
+                .filter(one -> wanted.test(one.name()))
+                .toList()) {
             Result result = gone.isEmpty() ? run(check) : skipped(check, gone);
             boolean sound =
                     result.verdict() == ConformanceVerdict.PASSED || result.verdict() == ConformanceVerdict.SKIPPED;

@@ -27,7 +27,14 @@ public record NodeSettings(
     /** A node of a current version, with the times of a real node. */
     public static NodeSettings defaults(String name, SocketAddress listen, String chainId) {
         return new NodeSettings(
-                name, listen, chainId, Dialect.V0_38, AcceptGeneration.REARMING, NodeTimings.defaults(), true, Network.stock());
+                name,
+                listen,
+                chainId,
+                Dialect.V0_38,
+                AcceptGeneration.REARMING,
+                NodeTimings.defaults(),
+                true,
+                Network.stock());
     }
 
     /** A node of this network, in the dialect of its version. */

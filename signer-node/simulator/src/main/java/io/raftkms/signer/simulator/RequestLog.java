@@ -87,7 +87,10 @@ final class RequestLog {
                             connection));
             Optional<ByteString> second = full.secondExtensionSignature();
             second.ifPresent(signature -> noteSignature(
-                    asked.secondExtension().orElse(ByteString.EMPTY), signature, Observation.Kind.EXTENSION, connection));
+                    asked.secondExtension().orElse(ByteString.EMPTY),
+                    signature,
+                    Observation.Kind.EXTENSION,
+                    connection));
             PrivvalReply.SignedVote vote = full.readBy(settings.dialect());
             Optional<String> fault = fault(asked.signBytes(vote.timestamp()), vote.signature())
                     .or(() -> settings.wantsExtensions()

@@ -248,10 +248,10 @@ public final class SimulatedValidator implements AutoCloseable {
         }
     }
 
-    private SigningOutcome answer(PrivvalRequest request, RequestLog.Entry entry, Reply reply)
-            throws IOException {
+    private SigningOutcome answer(PrivvalRequest request, RequestLog.Entry entry, Reply reply) throws IOException {
         if (request instanceof PrivvalRequest.SignRawBytes) {
-            return entry.rawBytesSigned(read(request, reply, PrivvalReply.RawBytes.class).signature(), reply.connection());
+            return entry.rawBytesSigned(
+                    read(request, reply, PrivvalReply.RawBytes.class).signature(), reply.connection());
         }
         return request instanceof PrivvalRequest.SignProposal
                 ? entry.proposalSigned(read(request, reply, PrivvalReply.SignedProposal.class), reply.connection())

@@ -313,7 +313,8 @@ public final class BenchCommand extends NodeCommand {
                         + " runs a cluster of its own: leave out --listen and --chain-id");
         require(
                 node.network().equals(Network.stock()),
-                (roundTrip == null ? "--threshold" : "--round-trip") + " runs a cluster of its own: leave out --network");
+                (roundTrip == null ? "--threshold" : "--round-trip")
+                        + " runs a cluster of its own: leave out --network");
         require(threshold == null || threshold == 2, "--threshold is 2: the run begins with two of its three members");
         Optional<String> obstacle = SiteNetwork.obstacle();
         if (obstacle.isEmpty() && !SiteNetwork.isInNewNamespace()) {

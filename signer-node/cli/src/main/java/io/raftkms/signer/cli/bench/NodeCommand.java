@@ -130,7 +130,9 @@ public abstract class NodeCommand extends BaseCommand {
         void requireExtensions() {
             if (!dialect().readsExtensionSignatures()) {
                 throw new ParameterException(
-                        command.commandLine(), "nodes of " + (node == null ? network().title() : node) + " know no vote extensions: leave --extensions out");
+                        command.commandLine(),
+                        "nodes of " + (node == null ? network().title() : node)
+                                + " know no vote extensions: leave --extensions out");
             }
         }
 

@@ -1,12 +1,12 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -102,7 +102,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     @Override
     protected Result run(ChainClient cluster) {
         List<IncomingChain> incoming = incoming();
-        KnownChains known = new KnownChains(cluster, incoming.stream().map(IncomingChain::id).toList());
+        KnownChains known = new KnownChains(
+                cluster, incoming.stream().map(IncomingChain::id).toList());
         List<GivenKey> opened = new ArrayList<>();
         try {
             List<Step> steps = new ArrayList<>();
@@ -259,7 +260,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         return draft.definition();
     }
 
-    private Added added(IncomingChain chain, ChainDefinition wanted, NetworkChoice network, boolean already, KnownChains known) {
+    private Added added(
+            IncomingChain chain, ChainDefinition wanted, NetworkChoice network, boolean already, KnownChains known) {
         List<String> notes = new ArrayList<>(chain.notes());
         notes.addAll(network.notes());
         notes.addAll(known.warnings(wanted));

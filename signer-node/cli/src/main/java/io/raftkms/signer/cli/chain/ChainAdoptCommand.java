@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Environment;
@@ -12,6 +11,7 @@ import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.DefineChainsRequest.Change;
 import io.raftkms.signer.service.api.FileChain;
 import io.raftkms.signer.service.api.FileChainsReport;

@@ -1,12 +1,12 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Stream;
@@ -48,12 +48,18 @@ public final class ChainListCommand extends MemberCommand<ChainListCommand.Resul
             out.println("The cluster has no chain. `raftkms chain add --help` shows how to add one.");
             return;
         }
-        boolean anyAddress = result.chains().stream().anyMatch(chain -> !addresses(chain).isEmpty());
+        boolean anyAddress =
+                result.chains().stream().anyMatch(chain -> !addresses(chain).isEmpty());
         Table table = new Table(
                 "%-5s  %-5s  %-10s  %-6s  %-5s  %s",
                 "CHAIN", "STATE", "DEFINED IN", "KEY ON", "NODES", anyAddress ? "ADDRESS" : "");
         for (ChainView chain : result.chains()) {
-            table.row(chain.chainId(), chain.label(), chain.definedIn(), cell(chain.withKey()), cell(nodes(chain)),
+            table.row(
+                    chain.chainId(),
+                    chain.label(),
+                    chain.definedIn(),
+                    cell(chain.withKey()),
+                    cell(nodes(chain)),
                     anyAddress ? cell(addresses(chain)) : "");
         }
         table.print(out);

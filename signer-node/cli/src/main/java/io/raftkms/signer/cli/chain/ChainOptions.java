@@ -1,10 +1,10 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.ChainDraft;
@@ -120,8 +120,10 @@ final class ChainOptions {
         command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
         command.require(
-                !noNetwork || (network == null && !Boolean.TRUE.equals(rawBytes)), "give either a network or --no-network");
-        command.require(addressPrefix == null || !noAddressPrefix, "give either --address-prefix or --no-address-prefix");
+                !noNetwork || (network == null && !Boolean.TRUE.equals(rawBytes)),
+                "give either a network or --no-network");
+        command.require(
+                addressPrefix == null || !noAddressPrefix, "give either --address-prefix or --no-address-prefix");
     }
 
     boolean isAnyGiven() {
@@ -224,10 +226,13 @@ final class ChainOptions {
             given = NetworkSetting.of(named, Optional.ofNullable(rawBytes));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
-                    (rawBytes ? "--raw-bytes" : "--no-raw-bytes") + " contradicts --network " + network + "; leave it out", e);
+                    (rawBytes ? "--raw-bytes" : "--no-raw-bytes") + " contradicts --network " + network
+                            + "; leave it out",
+                    e);
         }
         // Refuses a network in which the chain's key cannot work.
-        given.ifPresent(one -> NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
+        given.ifPresent(one ->
+                NetworkChoice.of(given, chain.id(), Optional.of(chain.key().publicKey())));
         return given.or(() -> removes(chain.namedNetwork()) ? Optional.empty() : chain.namedNetwork());
     }
 

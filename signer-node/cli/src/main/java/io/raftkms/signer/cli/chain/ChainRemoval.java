@@ -46,7 +46,8 @@ final class ChainRemoval {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "Write the state as filepv (CometBFT's priv_validator_state.json; the default), amino (the same for gno.land) or tmkms.")
+            description =
+                    "Write the state as filepv (CometBFT's priv_validator_state.json; the default), amino (the same for gno.land) or tmkms.")
     private String format = ExportFormat.FILEPV.toString();
 
     @Option(names = "--yes", description = "Seal the key without asking.")

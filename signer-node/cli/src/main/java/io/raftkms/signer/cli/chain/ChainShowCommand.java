@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.connection.MemberCommand;
@@ -11,6 +10,7 @@ import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.ChainStatus;
+import io.raftkms.signer.service.report.ClusterReport;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,7 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import java.util.OptionalLong;
-import java.util.function.Supplier;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -38,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -274,7 +274,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 floor, chain.read(rpc -> Optional.of(rpc.current().height())).orElse(floor));
         ImportRequest request = ImportRequest.withoutFile(id, publicKey, floor, false);
         return despiteLostLeader(
-                () -> connection.onLeader(AdminRoute.IMPORT, request, this::line).mark(),
+                () -> connection
+                        .onLeader(AdminRoute.IMPORT, request, this::line)
+                        .mark(),
                 () -> KeyHolders.find(connection.ledger().keys(), key)
                         .filter(one -> !KeyHolders.isSealed(one))
                         .map(KeyReport::mark),

@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.config.Configuration;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;

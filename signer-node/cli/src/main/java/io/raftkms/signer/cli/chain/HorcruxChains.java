@@ -51,7 +51,8 @@ final class HorcruxChains {
         if (v2 && values("chain-id").size() != 1) {
             throw bad("it has neither the signMode of Horcrux 3 nor the chain-id of Horcrux 2");
         }
-        boolean shards = v2 ? !values("threshold").isEmpty() : !values("signMode").contains("single");
+        boolean shards =
+                v2 ? !values("threshold").isEmpty() : !values("signMode").contains("single");
         Integer threshold = shards ? Integer.valueOf(threshold(v2 ? "cosigner" : "thresholdMode")) : split;
         if (split != null && !split.equals(threshold)) {
             throw bad("its threshold is " + threshold + ", and shards cannot get another one: leave out --threshold");

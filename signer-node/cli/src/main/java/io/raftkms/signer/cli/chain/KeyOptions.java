@@ -1,12 +1,9 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.cli.console.PublicKeyArgument;
-import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import java.nio.file.Path;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -29,9 +26,8 @@ public final class KeyOptions {
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description =
-                    "Send nothing, and name a key that a member already has, in a device or as a share; "
-                            + PublicKeyArgument.FORMS + ".")
+            description = "Send nothing, and name a key that a member already has, in a device or as a share; "
+                    + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.chain;
 
-import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
@@ -22,6 +21,7 @@ import io.raftkms.signer.service.relay.RelayNodes;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.raftkms.signer.cli.config;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayTls;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.Environment;
@@ -93,7 +93,9 @@ public record RelayFiles(
                 .forEach(node -> {
                     RelayNodes.hiddenByUnit(node.address()).ifPresent(warnings::add);
                     try {
-                        node.link(identityKeys, LinkMode.ALL, Network.stock()).identity().ifPresent(IdentityKey::destroy);
+                        node.link(identityKeys, LinkMode.ALL, Network.stock())
+                                .identity()
+                                .ifPresent(IdentityKey::destroy);
                     } catch (KeyFaultException e) {
                         faults.add(e.failure());
                     }

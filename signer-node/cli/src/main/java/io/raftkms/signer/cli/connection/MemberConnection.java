@@ -1,10 +1,5 @@
 package io.raftkms.signer.cli.connection;
 
-import io.raftkms.signer.service.api.ChainSelection;
-import io.raftkms.signer.service.report.MembersReport;
-import java.util.Collection;
-import java.util.Set;
-import java.util.function.Function;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -15,17 +10,22 @@ import io.raftkms.signer.config.ConfigurationReading;
 import io.raftkms.signer.service.StartLine;
 import io.raftkms.signer.service.admin.AdminClient;
 import io.raftkms.signer.service.api.AdminRequest;
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MembersReport;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -153,7 +153,8 @@ public final class MemberConnection implements AutoCloseable {
     private boolean metHandover(CommandException failed, String leader) {
         MessageCode code = failed.failures().get(0).code();
         return code == MessageCode.NO_LEADER
-                || (code == MessageCode.NOT_THE_LEADER && !leader.equals(onlyMembers().leader()));
+                || (code == MessageCode.NOT_THE_LEADER
+                        && !leader.equals(onlyMembers().leader()));
     }
 
     private <Q, T> T askLeader(AdminRoute<Q, T> route, Q request, Duration limit, UnaryOperator<String> lineFor) {

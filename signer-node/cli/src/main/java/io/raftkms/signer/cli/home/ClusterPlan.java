@@ -38,7 +38,16 @@ public record ClusterPlan(
             boolean allowEven,
             Duration caValidity,
             Duration memberValidity) {
-        this(clusterId, chainId, members, validators, allowEven, caValidity, memberValidity, Optional.empty(), NetworkChoice.NONE);
+        this(
+                clusterId,
+                chainId,
+                members,
+                validators,
+                allowEven,
+                caValidity,
+                memberValidity,
+                Optional.empty(),
+                NetworkChoice.NONE);
     }
 
     public ClusterPlan {

@@ -17,8 +17,9 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
     public static final NetworkChoice NONE = new NetworkChoice(Optional.empty(), List.of());
 
     /** The description of {@code --network}. */
-    public static final String HELP = "The fork of CometBFT that the chain's nodes run, as docs/networks.md names it. A new"
-            + " chain gets it from its key or a known chain id.";
+    public static final String HELP =
+            "The fork of CometBFT that the chain's nodes run, as docs/networks.md names it. A new"
+                    + " chain gets it from its key or a known chain id.";
 
     /**
      * @param name the value of {@code --network}; null if the option is left out
@@ -42,10 +43,12 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
                 throw new IllegalArgumentException("the key is a key of " + title + ", and does not work with "
                         + NetworkSetting.line(named.get()));
             }
-            String sign = key.flatMap(Network::ofKey).isPresent() ? "The key is a key of " : chainId + " is a chain of ";
+            String sign =
+                    key.flatMap(Network::ofKey).isPresent() ? "The key is a key of " : chainId + " is a chain of ";
             notes.add(sign + title + ", so the chain has " + NetworkSetting.line(shown.get()) + ".");
         }
-        named.filter(Network::needsSetting).ifPresent(one -> notes.add("The chain has " + NetworkSetting.line(one) + "."));
+        named.filter(Network::needsSetting)
+                .ifPresent(one -> notes.add("The chain has " + NetworkSetting.line(one) + "."));
         Optional<Network> network = named.or(() -> shown);
         network.flatMap(Network::caveat).ifPresent(notes::add);
         return new NetworkChoice(network, List.copyOf(notes));

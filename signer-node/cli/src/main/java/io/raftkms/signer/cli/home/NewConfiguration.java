@@ -1,21 +1,21 @@
 package io.raftkms.signer.cli.home;
 
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.config.KeyFormat;
-import io.raftkms.signer.config.NetworkSetting;
-import java.util.Iterator;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.protocol.files.SoftsignFormat;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -253,7 +253,9 @@ public final class NewConfiguration {
                     .filter(chain -> chain.namedNetwork().isEmpty())
                     .flatMap(chain -> other.chain(chain.id()))
                     .flatMap(ChainSettings::namedNetwork);
-            return "$0" + implied.map(network -> "\n" + NetworkSetting.line(network)).orElse("");
+            return "$0"
+                    + implied.map(network -> "\n" + NetworkSetting.line(network))
+                            .orElse("");
         }));
     }
 

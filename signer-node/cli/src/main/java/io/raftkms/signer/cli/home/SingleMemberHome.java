@@ -36,8 +36,7 @@ public final class SingleMemberHome {
      * The configuration that {@link #writeNew} would write. It can have errors that come from the home's path, for
      * example if that is too long for a socket.
      */
-    public static ConfigurationReading configuration(
-            Path home, String clusterId, MemberId id, List<NewChain> chains) {
+    public static ConfigurationReading configuration(Path home, String clusterId, MemberId id, List<NewChain> chains) {
         String text = NewConfiguration.forSingleMember(clusterId, plan(id), chains);
         return ConfigurationFile.parse(text, home.resolve(HomeLayout.CONFIGURATION));
     }
@@ -47,8 +46,7 @@ public final class SingleMemberHome {
     }
 
     /** Writes a complete new home. Files that exist already are kept. */
-    public List<Path> writeNew(Path home, String clusterId, MemberId id, List<NewChain> chains)
-            throws IOException {
+    public List<Path> writeNew(Path home, String clusterId, MemberId id, List<NewChain> chains) throws IOException {
         List<Path> written = new ArrayList<>();
         NewFiles.createDirectory(home.resolve(HomeLayout.SECRETS));
         Path connectionKey = home.resolve(HomeLayout.CONNECTION_KEY);

@@ -1,14 +1,11 @@
 package io.raftkms.signer.cli.init;
 
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.cli.home.NetworkChoice;
-import io.raftkms.signer.cli.home.NewChain;
-import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.console.BaseCommand;
@@ -18,12 +15,15 @@ import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.cli.home.KnownNetwork;
+import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.cli.home.NewChain;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
 import io.raftkms.signer.cli.home.SingleMemberHome;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ConfigurationLocation;
+import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.service.member.ReusedKey;
 import io.raftkms.signer.service.origin.SignedHeights;
 import io.raftkms.signer.signing.keys.ProcessGroups;
@@ -207,8 +207,7 @@ public final class InitCommand extends BaseCommand {
         }
     }
 
-    private List<Path> write(
-            Path home, String clusterId, MemberId id, List<NewChain> chains, boolean configured) {
+    private List<Path> write(Path home, String clusterId, MemberId id, List<NewChain> chains, boolean configured) {
         SingleMemberHome writer = new SingleMemberHome(environment.clock(), environment.random());
         try {
             return configured

@@ -1,11 +1,10 @@
 package io.raftkms.signer.cli.init;
 
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ImportedKey;
@@ -17,6 +16,7 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes;
 import io.raftkms.signer.cli.home.ClusterPlan;
 import io.raftkms.signer.cli.home.HostScripts;
+import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.signer.cli.home.RelayHome.RelayPlan;
 import io.raftkms.signer.cli.init.ThresholdOptions.SharedKey;
 import io.raftkms.signer.config.RelayConfiguration;

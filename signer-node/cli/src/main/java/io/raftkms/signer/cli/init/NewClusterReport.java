@@ -1,7 +1,7 @@
 package io.raftkms.signer.cli.init;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
@@ -30,7 +30,12 @@ public record NewClusterReport(
      * @param network the chain's setting; null if it has none
      */
     public record Json(
-            String clusterId, String directory, String caFingerprint, List<Member> members, List<Admission> noise, String network) {}
+            String clusterId,
+            String directory,
+            String caFingerprint,
+            List<Member> members,
+            List<Admission> noise,
+            String network) {}
 
     /** A member of {@link Json}. */
     public record Member(

@@ -21,7 +21,8 @@ final class ConsensusPrefix {
      */
     static String of(String given) {
         String chain = Bech32.prefix(given).orElse(given);
-        String prefix = chain.endsWith(SUFFIX + OF_KEYS) ? chain.substring(0, chain.length() - OF_KEYS.length()) : chain;
+        String prefix =
+                chain.endsWith(SUFFIX + OF_KEYS) ? chain.substring(0, chain.length() - OF_KEYS.length()) : chain;
         boolean whole = prefix.endsWith(SUFFIX) || prefix.equals(ConsensusAddress.AMINO_PREFIX);
         // Any address shows whether the prefix is usable, since all have the same length.
         return Bech32.ofBytes(whole ? prefix : prefix + SUFFIX, ByteString.copyFrom(new byte[20]))

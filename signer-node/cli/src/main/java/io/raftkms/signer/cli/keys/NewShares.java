@@ -1,7 +1,5 @@
 package io.raftkms.signer.cli.keys;
 
-import io.raftkms.signer.cli.console.PublicKeyArgument;
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
@@ -11,13 +9,13 @@ import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Model.CommandSpec;

@@ -1,6 +1,5 @@
 package io.raftkms.signer.cli.keys;
 
-import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -18,6 +17,7 @@ import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.protocol.threshold.Shares.Combined;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.home.NewFiles;
 import io.raftkms.signer.cli.keys.SoftsignCommand.KeyOutput;
 import io.raftkms.signer.signing.keys.KeyFaultException;
@@ -165,8 +165,8 @@ final class ShareCommands {
                 names = "--public-key",
                 required = true,
                 paramLabel = "KEY",
-                description =
-                        "The key's public key, " + PublicKeyArgument.FORMS + "; `softsign show` prints it from any share.")
+                description = "The key's public key, " + PublicKeyArgument.FORMS
+                        + "; `softsign show` prints it from any share.")
         private String publicKey;
 
         @Mixin

@@ -187,8 +187,9 @@ public final class SoftsignCommand extends CommandGroup {
 
         @Option(
                 names = "--algorithm",
-                description = "Set the key's type if IN holds only the 32 bytes of the private key, in base64 or hexadecimal:"
-                        + " ${COMPLETION-CANDIDATES}. Without it, such a key is an ed25519 key.")
+                description =
+                        "Set the key's type if IN holds only the 32 bytes of the private key, in base64 or hexadecimal:"
+                                + " ${COMPLETION-CANDIDATES}. Without it, such a key is an ed25519 key.")
         private KeyType algorithm;
 
         @Option(
@@ -223,8 +224,9 @@ public final class SoftsignCommand extends CommandGroup {
                 exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the share"));
                 return 0;
             }
-            try (SecretSeed seed =
-                    algorithm == null ? files().readToImport(in, format == Form.HEX) : files().readToImport(in, algorithm)) {
+            try (SecretSeed seed = algorithm == null
+                    ? files().readToImport(in, format == Form.HEX)
+                    : files().readToImport(in, algorithm)) {
                 require(
                         threshold == null && !shares.encrypted(),
                         in + " has a whole key, and --threshold, --encrypt and --passphrase-file are for a share; see"
@@ -244,7 +246,9 @@ public final class SoftsignCommand extends CommandGroup {
             require(
                     threshold != null || content != Content.SHARD,
                     in + " is a shard of Horcrux: give --threshold, as in its config.yaml");
-            require(algorithm == null || algorithm == KeyType.ED25519, in + " is a share, and only ed25519 keys have shares");
+            require(
+                    algorithm == null || algorithm == KeyType.ED25519,
+                    in + " is a share, and only ed25519 keys have shares");
             require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
             output.print(
                     "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"

@@ -76,7 +76,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 for (KeyLine key : keys) {
                     text.println(key);
                     if (bech32.isPresent() && !key.address().isEmpty()) {
-                        text.println("  " + new ConsensusAddress(ByteString.fromHex(key.address())).bech32(bech32.get()));
+                        text.println(
+                                "  " + new ConsensusAddress(ByteString.fromHex(key.address())).bech32(bech32.get()));
                     }
                 }
                 if (keys.isEmpty()) {

@@ -239,7 +239,8 @@ public final class ChainReading {
                     return HaltedChain.isOnTime(rpc, 0, clock)
                             ? Optional.empty()
                             : HaltedChain.find(rpc, clock)
-                                    .map(halted -> "chain " + rpc.chainId() + " is halted at height " + halted.waitsAt());
+                                    .map(halted ->
+                                            "chain " + rpc.chainId() + " is halted at height " + halted.waitsAt());
                 } catch (HaltedChain.QuietException e) {
                     return Optional.of("chain " + rpc.chainId() + " may be halted: " + e.getMessage());
                 }

@@ -82,8 +82,8 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
             ConsensusState state = stateAbove(chain, validators, newest.height());
             return HaltRule.explainsQuiet(state, newest.height())
                     ? Optional.empty()
-                    : Optional.of(new HaltedChain(
-                            chain.chainId(), newest.height() + 1, validators, withVotes(chain, state)));
+                    : Optional.of(
+                            new HaltedChain(chain.chainId(), newest.height() + 1, validators, withVotes(chain, state)));
         } catch (IOException e) {
             throw new QuietException(newest.height(), e);
         }

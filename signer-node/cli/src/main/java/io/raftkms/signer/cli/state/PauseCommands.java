@@ -1,8 +1,8 @@
 package io.raftkms.signer.cli.state;
 
-import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.console.Environment;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.PauseReport;
@@ -23,7 +23,10 @@ final class PauseCommands {
                 description = "The chain; default: every enrolled key.")
         protected String chainId;
 
-        @Option(names = "--public-key", paramLabel = "KEY", description = "One key of the chain, " + PublicKeyArgument.FORMS + "; default: all of them.")
+        @Option(
+                names = "--public-key",
+                paramLabel = "KEY",
+                description = "One key of the chain, " + PublicKeyArgument.FORMS + "; default: all of them.")
         private String publicKey;
 
         @Spec

@@ -1,16 +1,12 @@
 package io.raftkms.signer.cli.state;
 
 import com.google.protobuf.ByteString;
-import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.signer.config.AddressPrefix;
-import io.raftkms.signer.cli.console.PublicKeyArgument;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
@@ -18,6 +14,7 @@ import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.CommandGroup;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
+import io.raftkms.signer.cli.console.PublicKeyArgument;
 import io.raftkms.signer.cli.console.ResultOption;
 import io.raftkms.signer.cli.console.TerminalQuestion;
 import io.raftkms.signer.cli.console.Text;
@@ -30,6 +27,7 @@ import io.raftkms.signer.cli.state.StateCommand.StateLowerCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateRecoverCommand;
 import io.raftkms.signer.cli.state.StateCommand.StateShowCommand;
 import io.raftkms.signer.cli.state.StateExportCommand.StateVerifyCommand;
+import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.LedgerCommands;
@@ -55,8 +53,10 @@ import java.util.Optional;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** {@code raftkms state …}. */
 @Command(
@@ -523,7 +523,8 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "Which key, where the chain has several, " + PublicKeyArgument.FORMS + "; `raftkms softsign show` prints it.")
+                description = "Which key, where the chain has several, " + PublicKeyArgument.FORMS
+                        + "; `raftkms softsign show` prints it.")
         private String publicKey;
 
         /** For a command that names its key in another way. */

@@ -63,9 +63,11 @@ final class StatusText {
         lines.add("");
         lines.addAll(links(List.of(chain)));
         lines.add("");
-        lines.addAll(keys(report.keys().stream()
-                .filter(key -> key.chainId().equals(chain.chainId()))
-                .toList(), List.of(chain)));
+        lines.addAll(keys(
+                report.keys().stream()
+                        .filter(key -> key.chainId().equals(chain.chainId()))
+                        .toList(),
+                List.of(chain)));
         return lines;
     }
 
@@ -162,7 +164,8 @@ final class StatusText {
                 .filter(address -> address.bech32() != null)
                 .forEach(address -> bech32.put(List.of(chain.chainId(), address.hex()), address.bech32())));
         Table keys = new Table(
-                "%-16s %-10s %-41s %-18s %s", "KEY OF", "STATE", "ADDRESS", "MARK", bech32.isEmpty() ? "" : "IN EXPLORERS");
+                "%-16s %-10s %-41s %-18s %s",
+                "KEY OF", "STATE", "ADDRESS", "MARK", bech32.isEmpty() ? "" : "IN EXPLORERS");
         for (KeyReport key : all) {
             String note = key.pausedFrom() == null ? "" : "from height " + key.pausedFrom() + " on";
             String shown = bech32.getOrDefault(List.of(key.chainId(), key.address()), "");

@@ -1,13 +1,11 @@
 package io.raftkms.signer.cli.bench;
 
-import io.raftkms.consensus.message.ExitCode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.cli.Program;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.signing.leader.Requests;
@@ -32,6 +30,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 /** Commands that act as a validator node; links of a member dial them. */

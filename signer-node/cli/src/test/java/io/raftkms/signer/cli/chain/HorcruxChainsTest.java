@@ -23,8 +23,8 @@ class HorcruxChainsTest {
                             .replace("pubKey", "pub_key")
                             .replace("privateShard", "secret_share"));
         }
-        Path state = Files.createFile(
-                Files.createDirectory(home.resolve("state")).resolve("old-1_share_sign_state.json"));
+        Path state =
+                Files.createFile(Files.createDirectory(home.resolve("state")).resolve("old-1_share_sign_state.json"));
         Files.writeString(home.resolve("config.yaml"), """
                 chain-id: old-1
                 cosigner:

@@ -1,14 +1,14 @@
 package io.raftkms.signer.cli.chain;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.api.LedgerReport;
 import java.time.Duration;
 import java.util.Optional;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import org.junit.jupiter.api.Test;
 
 /** The enrolment of {@code chain take-over}, whose first attempt fails. */
@@ -35,7 +35,8 @@ class LostLeaderTest {
         LedgerReport.Mark mark = ChainTakeOverCommand.despiteLostLeader(
                 () -> {
                     throw new CommandException(
-                            ++attempts == 1 ? MessageCode.OUTCOME_UNKNOWN : MessageCode.ENROLMENT_REFUSED, "an attempt");
+                            ++attempts == 1 ? MessageCode.OUTCOME_UNKNOWN : MessageCode.ENROLMENT_REFUSED,
+                            "an attempt");
                 },
                 () -> Optional.of(MARK).filter(shown -> attempts == 2),
                 AMPLE);

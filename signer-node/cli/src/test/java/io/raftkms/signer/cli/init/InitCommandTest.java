@@ -60,7 +60,8 @@ class InitCommandTest {
         assertThat(known.out()).contains("mocha-4 is a chain of Celestia, so the chain has network = \"celestia\".");
         assertThat(directory.resolve("known/raftkms.toml")).content().contains("\nnetwork = \"celestia\"\n");
         assertThat(directory.resolve("named/raftkms.toml")).content().contains("\nnetwork = \"greenfield\"\n");
-        assertThat(CommandRun.in(directory, "init", "--network", "celestia", "none").err())
+        assertThat(CommandRun.in(directory, "init", "--network", "celestia", "none")
+                        .err())
                 .contains("--network needs --chain-id");
     }
 

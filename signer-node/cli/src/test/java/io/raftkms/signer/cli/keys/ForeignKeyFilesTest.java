@@ -7,11 +7,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.raftkms.protocol.files.IdentityKeyText;
 import io.raftkms.protocol.files.PrivValidatorKeyFile;
 import io.raftkms.protocol.files.PublicKeyText;
+import io.raftkms.signer.cli.ShareScene;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import io.raftkms.signer.cli.ShareScene;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,8 +53,12 @@ class ForeignKeyFilesTest {
 
         assertThat(PublicKeyText.parse(scene.works("softsign show --json @/eth")))
                 .isEqualTo(PrivValidatorKeyFile.parse(read("eth")).publicKey());
-        assertThat(scene.fails(2, "softsign empty-share --threshold 2 @/none --public-key "
-                        + scene.works("softsign show --json @/eth").strip().replace(" ", "")))
+        assertThat(scene.fails(
+                        2,
+                        "softsign empty-share --threshold 2 @/none --public-key "
+                                + scene.works("softsign show --json @/eth")
+                                        .strip()
+                                        .replace(" ", "")))
                 .contains("only Ed25519 keys have shares");
     }
 
@@ -81,14 +85,17 @@ class ForeignKeyFilesTest {
         scene.works("softsign import --threshold 2 @/share.json @/v2");
         scene.works("softsign import --threshold 2 " + ShareScene.shard(2) + " @/v3");
 
-        assertThat(scene.works("softsign show @/share.json")).contains("a shard of Horcrux", ShareScene.HORCRUX_ADDRESS);
+        assertThat(scene.works("softsign show @/share.json"))
+                .contains("a shard of Horcrux", ShareScene.HORCRUX_ADDRESS);
         assertThat(scene.file("v2")).hasSameBinaryContentAs(scene.file("v3"));
     }
 
     @Test
     void identityOfCosmosKmsIsAnIdentityAndNoConsensusKey() throws Exception {
         scene.works("softsign export @/key @/whole");
-        write("identity.json", ((ObjectNode) JSON.readTree(read("whole"))).retain("priv_key").toString());
+        write(
+                "identity.json",
+                ((ObjectNode) JSON.readTree(read("whole"))).retain("priv_key").toString());
 
         assertThat(scene.fails(12, "softsign import @/identity.json @/none"))
                 .contains("RK-1212", "identity.json of cosmos/kms", "secret_key");

@@ -1,7 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.service.report.MemberFacts;
-import java.util.Map;
 import static io.raftkms.signer.service.member.StatusScene.CHAIN;
 import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -13,6 +11,7 @@ import io.raftkms.signer.cli.chain.KeyPush;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.member.StatusScene.Run;
+import io.raftkms.signer.service.report.MemberFacts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -99,7 +99,8 @@ class ChainCommandsTest {
     private void onlyTheSelectedChainsAreReported() {
         try (MemberConnection member = new MemberConnection(scene.configuration("b"), new PrintWriter(System.err))) {
             Map.of(List.<String>of(), List.of(CHAIN), List.of("two"), List.of(CHAIN, "two"))
-                    .forEach((asked, reported) -> soon().untilAsserted(() -> assertThat(member.members(asked).answering())
+                    .forEach((asked, reported) -> soon().untilAsserted(() -> assertThat(
+                                    member.members(asked).answering())
                             .hasSize(3)
                             .allSatisfy(one -> assertThat(one.facts().keys())
                                     .extracting(MemberFacts.Key::chainId)
@@ -117,7 +118,8 @@ class ChainCommandsTest {
 
         assertThat(refused("chain set two --relay r", 2)).contains("add --no-validator");
         assertThat(refused("chain set twoo --raw-bytes", 22)).contains("did you mean two?");
-        assertThat(works("chain set one --no-raw-bytes --no-rpc --dry-run")).contains("- network = \"celestia\"", "- rpc");
+        assertThat(works("chain set one --no-raw-bytes --no-rpc --dry-run"))
+                .contains("- network = \"celestia\"", "- rpc");
         String exported = works("chain export");
         assertThat(exported).contains("relays = [\"r:1\", \"s:1\"]", "shared_key = true", "network = \"celestia\"");
         assertThat(apply("\uFEFF" + exported.replace("\n", "\r\n")).out()).contains("nothing to change");

@@ -111,10 +111,13 @@ class ChainLoaderTest {
     void keyWithTheSameBytesAndAnotherTypeIsNamedAndNotUsed() throws Exception {
         SecretSeed seed = SecretSeed.random(KeyType.SECP256K1, random);
         stores.files().create(home.resolve("own.key"), seed);
-        define("eth", new ConsensusPublicKey(KeyType.SECP256K1_ETH, seed.publicKey().bytes()), List.of());
+        define(
+                "eth",
+                new ConsensusPublicKey(KeyType.SECP256K1_ETH, seed.publicKey().bytes()),
+                List.of());
 
-        LoadedChains loaded = loader.first(
-                file("[[providers.softsign]]\npath = \"own.key\"\nkey_format = \"json\""), copy(), stores);
+        LoadedChains loaded =
+                loader.first(file("[[providers.softsign]]\npath = \"own.key\"\nkey_format = \"json\""), copy(), stores);
 
         assertThat(loaded.ids()).isEmpty();
         assertThat(loaded.facts().get(0).fault()).contains("algorithm = \"secp256k1eth\"");

@@ -104,7 +104,9 @@ class SimulatedNetworksTest {
     /** The node verifies each signature, and reads each reply as the network's real node does. */
     private static void signsAndRefuses(KeyId key, SimulatedValidator node, long height) throws Exception {
         // A node that finds no signer exits; it is started again, as systemd would do.
-        assertThat(StatusScene.soon().ignoreExceptionsInstanceOf(IOException.class).until(node::start, Objects::nonNull))
+        assertThat(StatusScene.soon()
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(node::start, Objects::nonNull))
                 .isEqualTo(key.publicKey());
 
         ChainReport report = new ChainDriver(node, ChainDriver.Pace.backToBack(), ByteString.EMPTY, Clock.systemUTC())
@@ -138,7 +140,9 @@ class SimulatedNetworksTest {
     /** Adds a chain to the member's file. Upstream's chain gets a secp256k1eth key. */
     private Chain configure(Network network, ObservationFile observer) throws IOException {
         String id = network.name() + "-1";
-        KeyType type = network.equals(Network.stock()) ? KeyType.SECP256K1_ETH : network.node().keyType();
+        KeyType type = network.equals(Network.stock())
+                ? KeyType.SECP256K1_ETH
+                : network.node().keyType();
         PrivValidatorKeyFile key = new PrivValidatorKeyFile(SecretSeed.random(type, random));
         Path keyFile = Files.createFile(
                 directory.resolve(id + ".json"),
@@ -164,7 +168,10 @@ class SimulatedNetworksTest {
                 chain_id = "%1$s"
                 addr = "%4$s"
                 """.formatted(
-                        id, network.needsSetting() ? "network = \"" + network.name() + "\"" : "", keyFile, address(chain.direct()));
+                        id,
+                        network.needsSetting() ? "network = \"" + network.name() + "\"" : "",
+                        keyFile,
+                        address(chain.direct()));
         Files.writeString(directory.resolve("cluster/a/raftkms.toml"), tables, StandardOpenOption.APPEND);
         return chain;
     }

@@ -1,12 +1,10 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.consensus.MemberId;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentSkipListMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.FreePorts;
 import io.raftkms.consensus.ledger.Answer;
 import io.raftkms.consensus.ledger.Command;
@@ -54,6 +52,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;

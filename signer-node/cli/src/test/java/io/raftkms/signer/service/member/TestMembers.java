@@ -214,7 +214,8 @@ final class TestMembers implements AutoCloseable {
             StatusScene.soon()
                     .until(() -> !leader.member().leadership().ready()
                             || members.stream()
-                                    .filter(one -> one.member().leadership().leader().equals(id))
+                                    .filter(one ->
+                                            one.member().leadership().leader().equals(id))
                                     .allMatch(one -> one.member().status().appliedIndex() >= applied
                                             && one.definitions().isCurrent()));
         }

@@ -143,7 +143,8 @@ final class AwsFaults {
                 "cannot sign in its present state; if it is pending deletion, run: aws kms"
                         + " cancel-key-deletion and aws kms enable-key" + said(refusal);
             case "NotFoundException", "InvalidArnException" -> "does not exist; check key and region" + said(refusal);
-            case "InvalidKeyUsageException", "UnsupportedOperationException" -> wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
+            case "InvalidKeyUsageException", "UnsupportedOperationException" ->
+                wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
             case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->
                 "is throttled: this account makes too many requests in the region; find out what makes them, or ask"
                         + " AWS for a higher quota";

@@ -143,7 +143,8 @@ public final class AwsKmsDevice implements KeyDevice {
 
     private Optional<ConsensusPublicKey> publicKey(GetPublicKeyResponse answer) {
         return answer.keySpec() == AwsFaults.specOf(type())
-                ? PublicKeyInfo.read(type(), ByteString.copyFrom(answer.publicKey().asByteBuffer()))
+                ? PublicKeyInfo.read(
+                        type(), ByteString.copyFrom(answer.publicKey().asByteBuffer()))
                 : Optional.empty();
     }
 

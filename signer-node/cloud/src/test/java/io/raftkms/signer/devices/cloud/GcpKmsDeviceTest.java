@@ -316,8 +316,8 @@ class GcpKmsDeviceTest {
         if (!request.path().equals(sign())) {
             return publicKey("EC_SIGN_SECP256K1_SHA256", EcdsaKey.keyInfo());
         }
-        byte[] digest =
-                Base64.getDecoder().decode(request.body().replaceAll(".*\"digest\":\\{\"sha256\":\"([^\"]*)\".*", "$1"));
+        byte[] digest = Base64.getDecoder()
+                .decode(request.body().replaceAll(".*\"digest\":\\{\"sha256\":\"([^\"]*)\".*", "$1"));
         boolean intact = request.body().contains("\"digestCrc32c\":\"" + checksum(ByteString.copyFrom(digest)) + "\"");
         ByteString signature = ByteString.copyFrom(ecdsa.signInDer(digest));
         return new Answer(

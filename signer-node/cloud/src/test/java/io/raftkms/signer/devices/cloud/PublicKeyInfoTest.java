@@ -37,7 +37,8 @@ class PublicKeyInfoTest {
                 .getPublic()
                 .getEncoded();
 
-        assertThat(PublicKeyInfo.read(KeyType.ED25519, ByteString.copyFrom(other))).isEmpty();
+        assertThat(PublicKeyInfo.read(KeyType.ED25519, ByteString.copyFrom(other)))
+                .isEmpty();
         assertThat(PublicKeyInfo.read(KeyType.SECP256K1, ByteString.copyFrom(other)))
                 .isEmpty();
     }

@@ -178,7 +178,8 @@ interface Cryptoki {
         DEVICE_MEMORY(0x31, "the device has no memory left: close sessions of other programs"),
         DEVICE_REMOVED(0x32, "the device is gone: plug it in, or restore its connection"),
         FUNCTION_CANCELED(0x50, "the device gave up: see whether somebody else uses it"),
-        FUNCTION_NOT_SUPPORTED(0x54, "the device cannot do this: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA for secp256k1"),
+        FUNCTION_NOT_SUPPORTED(
+                0x54, "the device cannot do this: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA for secp256k1"),
         KEY_HANDLE_INVALID(0x60, "the key is gone: see whether somebody has deleted it"),
         KEY_SIZE_RANGE(0x62, "the key does not fit `algorithm`: correct that, or create another key"),
         KEY_TYPE_INCONSISTENT(0x63, "the key does not fit `algorithm`: correct that, or create another key"),
@@ -187,8 +188,7 @@ interface Cryptoki {
                 0x70,
                 "the device cannot sign with this key, or not at all with Ed25519 (CKM_EDDSA) or secp256k1"
                         + " (CKM_ECDSA): see `pkcs11-tool -M`, and the maker's notes on firmware and FIPS mode"),
-        MECHANISM_PARAM_INVALID(
-                0x71, "the device wants another kind of signature: update its firmware and module"),
+        MECHANISM_PARAM_INVALID(0x71, "the device wants another kind of signature: update its firmware and module"),
         PIN_INCORRECT(0xA0, "the PIN is wrong"),
         PIN_INVALID(0xA1, "the PIN has characters that the device does not take"),
         PIN_LEN_RANGE(0xA2, "the PIN is too short or too long"),

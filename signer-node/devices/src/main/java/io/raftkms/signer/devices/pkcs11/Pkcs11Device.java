@@ -194,7 +194,8 @@ public final class Pkcs11Device implements KeyDevice {
             Set<ConsensusPublicKey> candidates = shown(session, key, type);
             settings.publicKey().ifPresent(candidates::add);
             for (ConsensusPublicKey candidate : candidates) {
-                ByteString signature = signature(candidate, input, proof.answer().toByteArray());
+                ByteString signature =
+                        signature(candidate, input, proof.answer().toByteArray());
                 if (SignatureVerifier.of(candidate).verifies(VerifiedKey.SELF_TEST, signature)) {
                     return new SigningKey(key, proof.mechanism(), candidate);
                 }
@@ -221,7 +222,8 @@ public final class Pkcs11Device implements KeyDevice {
             }
             if (curve.isPresent() && curve.get() != Curve.of(type)) {
                 throw new KeyUnusableException(noSignature(session, key, type) + "it is on the curve "
-                        + curve.get().label + ", and `algorithm` is \"" + type + "\"; " + curve.get().advice());
+                        + curve.get().label + ", and `algorithm` is \"" + type + "\"; "
+                        + curve.get().advice());
             }
         }
 
@@ -369,10 +371,12 @@ public final class Pkcs11Device implements KeyDevice {
 
         /** A point, compressed or not: bare, in an octet string, or in a SubjectPublicKeyInfo. */
         private static Optional<ConsensusPublicKey> secp256k1(KeyType type, ByteString bytes) {
-            boolean wrapped = bytes.size() > 2 && bytes.byteAt(0) == OCTET_STRING && bytes.byteAt(1) == bytes.size() - 2;
+            boolean wrapped =
+                    bytes.size() > 2 && bytes.byteAt(0) == OCTET_STRING && bytes.byteAt(1) == bytes.size() - 2;
             // An uncompressed point also begins with 4, so it is tried first.
             return Secp256k1.ofPoint(type, bytes.toByteArray())
-                    .or(() -> wrapped ? Secp256k1.ofPoint(type, bytes.substring(2).toByteArray()) : Optional.empty())
+                    .or(() ->
+                            wrapped ? Secp256k1.ofPoint(type, bytes.substring(2).toByteArray()) : Optional.empty())
                     .or(() -> DeviceEcdsa.ofKeyInfo(type, bytes));
         }
 

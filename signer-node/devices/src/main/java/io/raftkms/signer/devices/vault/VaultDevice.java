@@ -112,7 +112,8 @@ public final class VaultDevice implements KeyDevice {
         ConsensusPublicKey publicKey(JsonNode key) throws KeyUnusableException {
             String type = key.path("type").asText();
             if (!type.equals(TYPE)) {
-                throw wrong("has type " + PrintableText.quote(type) + ": raftkms supports only keys with type=ed25519 in Vault");
+                throw wrong("has type " + PrintableText.quote(type)
+                        + ": raftkms supports only keys with type=ed25519 in Vault");
             }
             if (key.path("derived").asBoolean()) {
                 throw wrong("is derived, so it has another public key for each context: create one with derived=false");

@@ -24,7 +24,8 @@ class PublicKeyFormsTest {
     @ParameterizedTest
     @ValueSource(strings = {"04", "0421", "302a300506032b656e032100"})
     void refusesKeysOfOtherTypes(String prefix) {
-        assertThat(PublicKeyForms.read(KeyType.ED25519, HexFormat.of().parseHex(prefix + KEY))).isEmpty();
+        assertThat(PublicKeyForms.read(KeyType.ED25519, HexFormat.of().parseHex(prefix + KEY)))
+                .isEmpty();
     }
 
     @ParameterizedTest

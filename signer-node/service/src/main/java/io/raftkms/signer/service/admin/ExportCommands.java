@@ -196,7 +196,8 @@ public final class ExportCommands implements RouteGroup {
             return CompletableFuture.completedFuture(report(key, format, file, already, file.tmkms()));
         }
         if (file.signBytes().isEmpty()) {
-            return CompletableFuture.completedFuture(report(key, format, file, already, file.nodeFile(format, Optional.empty())));
+            return CompletableFuture.completedFuture(
+                    report(key, format, file, already, file.nodeFile(format, Optional.empty())));
         }
         ByteString bytes = file.signBytes().get();
         return sign(key, bytes, "the key is sealed now; the same command gives the file later")

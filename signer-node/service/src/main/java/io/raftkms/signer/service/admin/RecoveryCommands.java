@@ -20,10 +20,8 @@ import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.signing.reason.PositionText;
 import io.vertx.ext.web.Router;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,8 +98,13 @@ public final class RecoveryCommands implements RouteGroup {
             return request.keys().stream()
                     .map(RecoveryCommands::wanted)
                     .sorted(Comparator.comparing(
-                                    (RequestedKey one) -> KnownVersions.firstWith(one.key().publicKey().type()), Comparator.reverseOrder())
-                            .thenComparing(one -> one.sealed() && one.key().publicKey().type().onSecp256k1() ? one.floor().at().height() : Long.MAX_VALUE))
+                                    (RequestedKey one) -> KnownVersions.firstWith(
+                                            one.key().publicKey().type()),
+                                    Comparator.reverseOrder())
+                            .thenComparing(one ->
+                                    one.sealed() && one.key().publicKey().type().onSecp256k1()
+                                            ? one.floor().at().height()
+                                            : Long.MAX_VALUE))
                     .toList();
         } catch (IllegalArgumentException | NullPointerException e) {
             throw new CommandException(MessageCode.USAGE, "the recovery file has an invalid key: " + e.getMessage(), e);

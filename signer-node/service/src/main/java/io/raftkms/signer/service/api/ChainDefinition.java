@@ -1,13 +1,13 @@
 package io.raftkms.signer.service.api;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.config.AddressPrefix;
-import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.AddressPrefix;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.URI;
@@ -127,7 +127,9 @@ public record ChainDefinition(
         Optional<Network> named = networkOf(network, rawBytes);
         rawBytes = named.equals(Optional.of(Network.ofRawBytes()));
         network = rawBytes ? null : named.map(Network::name).orElse(null);
-        require(addressPrefix == null || AddressPrefix.isValid(addressPrefix), "an address prefix is " + AddressPrefix.FORM);
+        require(
+                addressPrefix == null || AddressPrefix.isValid(addressPrefix),
+                "an address prefix is " + AddressPrefix.FORM);
     }
 
     /** Without {@code network} and {@code addressPrefix}. */

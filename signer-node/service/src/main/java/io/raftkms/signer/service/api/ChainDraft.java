@@ -1,10 +1,10 @@
 package io.raftkms.signer.service.api;
 
 import io.raftkms.protocol.network.Network;
-import java.util.Optional;
 import io.raftkms.signer.service.api.ChainDefinition.NextKey;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A {@link ChainDefinition} while its settings are changed one by one. Only {@link #definition} checks them. Not

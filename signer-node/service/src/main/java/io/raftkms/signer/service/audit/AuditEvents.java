@@ -316,11 +316,15 @@ final class AuditEvents {
         static Optional<Proposed> of(ByteString signBytes) {
             return CanonicalMessage.parse(signBytes).flatMap(message -> {
                 if (message instanceof CanonicalVote vote) {
-                    return Optional.of(new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
+                    return Optional.of(
+                            new Proposed(vote.blockId(), vote.timestamp(), OptionalLong.empty(), BlockId.NIL));
                 }
                 return message instanceof CanonicalProposal proposal
                         ? Optional.of(new Proposed(
-                                proposal.blockId(), proposal.timestamp(), OptionalLong.of(proposal.polRound()), proposal.blobId()))
+                                proposal.blockId(),
+                                proposal.timestamp(),
+                                OptionalLong.of(proposal.polRound()),
+                                proposal.blobId()))
                         : Optional.empty();
             });
         }

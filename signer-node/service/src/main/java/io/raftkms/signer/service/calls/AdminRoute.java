@@ -1,13 +1,12 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.signer.service.api.ChainSelection;
-import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.api.AddMemberRequest;
 import io.raftkms.signer.service.api.AdminRequest;
 import io.raftkms.signer.service.api.AdmitReport;
 import io.raftkms.signer.service.api.AdmitRequest;
 import io.raftkms.signer.service.api.AnswersReport;
 import io.raftkms.signer.service.api.CertificateReport;
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
 import io.raftkms.signer.service.api.DefineChainReport;
@@ -61,6 +60,7 @@ import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.metrics.SignerMetrics.PhaseTotals;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.MembersReport;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
@@ -9,6 +8,7 @@ import io.raftkms.consensus.ledger.UnknownEntryException;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.AnswersReport;
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.api.FileChainsReport;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHolding;

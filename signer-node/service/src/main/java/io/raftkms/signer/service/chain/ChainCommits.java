@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.chain;
 
-import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -14,6 +13,7 @@ import io.raftkms.signer.service.chain.WatchedKey.CommitResult;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.signer.service.rpc.NodeStatus;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.io.IOException;
@@ -400,7 +400,9 @@ final class ChainCommits {
                 progress,
                 haltedAt,
                 trouble,
-                keys.values().stream().map(key -> key.observation(set, haltedAt)).toList());
+                keys.values().stream()
+                        .map(key -> key.observation(set, haltedAt))
+                        .toList());
     }
 
     private List<String> describe() {

@@ -156,7 +156,9 @@ final class HaltWatch {
     Optional<ConsensusState> judge(Optional<ValidatorSet> validators, long signedHeight) throws InterruptedException {
         long newest = tip.orElseThrow().height();
         // A chain's first height need not be 1.
-        long height = newest > 0 ? newest : validators.map(first -> first.height() - 1).orElse(0L);
+        long height = newest > 0
+                ? newest
+                : validators.map(first -> first.height() - 1).orElse(0L);
         waitsAt = height + 1;
         askedAt = nanoTime.getAsLong();
         if (lower.isPresent() || signedHeight - 1 > height) {

@@ -236,7 +236,8 @@ final class MarkConfirmation {
                 return raise(one);
             }
         }
-        run.suspect = foreign.stream().anyMatch(one -> one.timestamp().orElse(block.time()).isAfter(run.began));
+        run.suspect = foreign.stream()
+                .anyMatch(one -> one.timestamp().orElse(block.time()).isAfter(run.began));
         if (run.suspect) {
             return Progress.waiting("the old signer's vote is still in the commit of block "
                     + foreign.get(0).height());

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.chain;
 
-import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.DoubleSignRule;
@@ -9,6 +8,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.chain.MarkConfirmation.Progress;
 import io.raftkms.signer.service.rpc.ChainRpc;

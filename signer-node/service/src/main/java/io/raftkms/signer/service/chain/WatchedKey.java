@@ -1,11 +1,5 @@
 package io.raftkms.signer.service.chain;
 
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
-import io.raftkms.signer.service.rpc.ConsensusState;
-import io.raftkms.signer.service.rpc.ValidatorSet;
-import java.util.Comparator;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
@@ -14,16 +8,22 @@ import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.service.rpc.ChainSignatures;
 import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.ConsensusState;
 import io.raftkms.signer.service.rpc.Precommit;
+import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Compares commits with what the cluster signed with one key.
@@ -130,7 +130,8 @@ final class WatchedKey {
      * @param haltedAt the height at which the chain is halted, if it is
      */
     KeyObservation observation(Optional<ValidatorSet> set, Optional<Long> haltedAt) {
-        return attendance.observation(set, haltedAt.filter(uncounted::isAt).isPresent(), proposals.recentlyLostInARow());
+        return attendance.observation(
+                set, haltedAt.filter(uncounted::isAt).isPresent(), proposals.recentlyLostInARow());
     }
 
     /** A sentence for each thing that is wrong. */
@@ -155,7 +156,8 @@ final class WatchedKey {
 
     private String claimWarning(long height) {
         return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
-                + height + " that this cluster did not sign. An aggregate signature cannot prove that, so the key is not"
+                + height
+                + " that this cluster did not sign. An aggregate signature cannot prove that, so the key is not"
                 + " stopped; if a block explorer shows the vote too, another signer has the key";
     }
 

@@ -1,11 +1,11 @@
 package io.raftkms.signer.service.keys;
 
-import io.raftkms.protocol.KeyType;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.files.EncryptedKeyFile;
 import io.raftkms.protocol.files.FileFormatException;

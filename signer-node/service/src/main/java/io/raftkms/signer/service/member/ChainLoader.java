@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.protocol.network.Network;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.message.MessageCode;
@@ -8,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.Secp256k1;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.noise.PeerId;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.ChainSettings;
@@ -258,7 +258,9 @@ final class ChainLoader {
                 Optional<VerifiedKey> kept = open.filter(key ->
                         stamps.containsKey(key) || !file.ring().unopened().isEmpty());
                 return new DefinedKey(
-                        id, kept, kept.map(key -> "the key is only in memory, and is gone after a restart")
+                        id,
+                        kept,
+                        kept.map(key -> "the key is only in memory, and is gone after a restart")
                                 .or(() -> withOtherType(id.publicKey())));
             } catch (KeyFaultException e) {
                 return new DefinedKey(id, open, Optional.of(sentence(e)));
@@ -280,8 +282,10 @@ final class ChainLoader {
                     .filter(own -> Secp256k1.ofPoint(wanted.type(), own.bytes().toByteArray())
                             .equals(Optional.of(wanted)))
                     .findFirst()
-                    .map(own -> "this member has the chain's key with the type " + own.type().wireName()
-                            + "; for a device, set algorithm = \"" + wanted.type().wireName()
+                    .map(own -> "this member has the chain's key with the type "
+                            + own.type().wireName()
+                            + "; for a device, set algorithm = \""
+                            + wanted.type().wireName()
                             + "\" in its table under [providers], and reload");
         }
 
@@ -327,7 +331,10 @@ final class ChainLoader {
                     }
                     if (dial) {
                         add(
-                                node.link(identity, file.configuration().links(), chain.namedNetwork().orElseGet(Network::stock)),
+                                node.link(
+                                        identity,
+                                        file.configuration().links(),
+                                        chain.namedNetwork().orElseGet(Network::stock)),
                                 key.id().publicKey());
                     }
                 } catch (KeyFaultException e) {

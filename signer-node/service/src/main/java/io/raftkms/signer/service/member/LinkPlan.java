@@ -1,7 +1,7 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
@@ -43,8 +43,8 @@ record LinkPlan(
         Map<String, Network> networks =
                 configuration.chains().stream().collect(Collectors.toMap(ChainSettings::id, ChainSettings::network));
         for (ValidatorSettings validator : configuration.validators()) {
-            LinkSettings link =
-                    validator.link(identities, configuration.links(), networks.getOrDefault(validator.chainId(), Network.stock()));
+            LinkSettings link = validator.link(
+                    identities, configuration.links(), networks.getOrDefault(validator.chainId(), Network.stock()));
             settings.add(link);
             VerifiedKey key = validator.key().isPresent()
                     ? keys.named(validator.chainId(), validator.key().get())

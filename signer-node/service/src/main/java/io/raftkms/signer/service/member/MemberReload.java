@@ -221,7 +221,8 @@ final class MemberReload {
                         .equals(Optional.ofNullable(chains.get(chain.id())).flatMap(ChainSettings::commits)))
                 .forEach(chain -> changed.add("rpc of chain " + chain.id()));
         for (ChainSettings chain : next.chains()) {
-            ChainSettings old = chains.getOrDefault(chain.id(), new ChainSettings(chain.id(), chain.keyFormat(), false));
+            ChainSettings old =
+                    chains.getOrDefault(chain.id(), new ChainSettings(chain.id(), chain.keyFormat(), false));
             if (!chain.namedNetwork().equals(old.namedNetwork())) {
                 changed.add("network of chain " + chain.id());
             }

@@ -1,8 +1,5 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.protocol.network.Network;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import io.raftkms.consensus.GroupConfiguration;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.RaftRole;
@@ -13,6 +10,7 @@ import io.raftkms.consensus.names.HostPort;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.FromRelay;
@@ -32,8 +30,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Answers the question that each relay asks once a second: who leads, who the members are, and which keys and chains there are.
@@ -127,7 +127,9 @@ final class RelayCalls {
         List<KeyId> shown = shownKeys.get();
         Set<String> served = new HashSet<>(allowed);
         List<String> tooOldFor = Stream.concat(
-                        shown.stream().filter(key -> !said.reads(key.publicKey())).map(KeyId::chainId),
+                        shown.stream()
+                                .filter(key -> !said.reads(key.publicKey()))
+                                .map(KeyId::chainId),
                         allowed.stream().filter(chain -> !said.serves(networks.apply(chain))))
                 .filter(served::contains)
                 .distinct()
@@ -170,7 +172,8 @@ final class RelayCalls {
                 && ledger.key(key).map(state -> !state.sealed()).orElseGet(() -> !caughtUp && member.hasRecorded(key));
     }
 
-    private synchronized void remember(RelayCaller caller, FromRelay said, List<String> allowed, List<String> tooOldFor) {
+    private synchronized void remember(
+            RelayCaller caller, FromRelay said, List<String> allowed, List<String> tooOldFor) {
         RelayIdentity identity = caller.identity();
         List<String> warnings = new ArrayList<>(said.warnings());
         Duration left = Duration.between(clock.instant(), identity.until());

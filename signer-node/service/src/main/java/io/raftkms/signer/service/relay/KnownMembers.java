@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.relay;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.peer.RelayChannel;
@@ -8,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DurableFiles;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.service.api.AdminJson;

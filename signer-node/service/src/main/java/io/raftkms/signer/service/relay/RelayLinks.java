@@ -1,9 +1,9 @@
 package io.raftkms.signer.service.relay;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.CommandException.Failure;
 import io.raftkms.consensus.tls.RelayIdentity;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.secretconnection.IdentityKey;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -124,7 +124,9 @@ final class RelayLinks {
             } catch (KeyFaultException e) {
                 faults.add(e.failure());
                 LinkSettings before = running.get(id);
-                if (before != null && before.maxHeight().equals(node.maxHeight()) && before.network().equals(network)) {
+                if (before != null
+                        && before.maxHeight().equals(node.maxHeight())
+                        && before.network().equals(network)) {
                     // A change of another chain must not end a link that has its key in memory.
                     nodes.add(node);
                 } else {

@@ -1,14 +1,14 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.config.ChainSettings;
-import java.util.Optional;
-import java.util.stream.Stream;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.service.chain.ChainObservation;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * What a member knows about its chains beyond the ledger and the links. The JSON form is final: fields may be added, but

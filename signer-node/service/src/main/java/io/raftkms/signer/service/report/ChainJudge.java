@@ -127,9 +127,7 @@ final class ChainJudge {
         if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
             return Optional.of(noLeader);
         }
-        return networks.find()
-                .or(requests::find)
-                .or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
+        return networks.find().or(requests::find).or(() -> chain.signs() ? Optional.empty() : Optional.of(noLeader));
     }
 
     private Optional<ChainTrouble> withLeader() {
@@ -149,16 +147,18 @@ final class ChainJudge {
                 .isPresent()) {
             return Optional.empty();
         }
-        return networks.find().map(mismatch -> ofNodeAndChain(request)
-                .map(also -> new ChainTrouble(
-                        mismatch.state(),
-                        mismatch.canSign() && also.canSign(),
-                        mismatch.reason().or(also::reason),
-                        new NotReady(
-                                mismatch.why().headline(),
-                                mismatch.why().cause() + "; " + also.why().headline(),
-                                mismatch.why().next())))
-                .orElse(mismatch));
+        return networks.find()
+                .map(mismatch -> ofNodeAndChain(request)
+                        .map(also -> new ChainTrouble(
+                                mismatch.state(),
+                                mismatch.canSign() && also.canSign(),
+                                mismatch.reason().or(also::reason),
+                                new NotReady(
+                                        mismatch.why().headline(),
+                                        mismatch.why().cause() + "; "
+                                                + also.why().headline(),
+                                        mismatch.why().next())))
+                        .orElse(mismatch));
     }
 
     private Optional<ChainTrouble> ofNodeAndChain(Optional<ChainTrouble> request) {
@@ -230,7 +230,9 @@ final class ChainJudge {
     /** For a fork that neither its key, its id nor its requests show. */
     private String ifFork() {
         return "if the chain runs a fork of CometBFT, "
-                + networks.olderHolder().map(holder -> "upgrade " + holder + ", and ").orElse("")
+                + networks.olderHolder()
+                        .map(holder -> "upgrade " + holder + ", and ")
+                        .orElse("")
                 + "check its setting network (docs/networks.md)";
     }
 
@@ -260,7 +262,8 @@ final class ChainJudge {
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
                                 "check the node's peers, clock and load, because its votes reach the others too late or"
-                                        + " not at all; " + ifFork() + "; this measures the signer's part: raftkms doctor -c "
+                                        + " not at all; " + ifFork()
+                                        + "; this measures the signer's part: raftkms doctor -c "
                                         + ConfigurationPaths.ofSelf(report))));
     }
 

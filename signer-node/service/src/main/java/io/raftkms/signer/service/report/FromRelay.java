@@ -3,18 +3,18 @@ package io.raftkms.signer.service.report;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest.SignVote;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
-import java.time.Instant;
-import java.util.Optional;
-import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.NetworkSetting;
-import java.util.Set;
 import io.raftkms.signer.service.api.AdminJson;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a relay says about itself.
@@ -26,7 +26,12 @@ import java.util.Objects;
  * @param networks the names of the networks that it can serve; null from older releases
  */
 public record FromRelay(
-        String version, List<LinkFacts> links, List<String> warnings, String instance, Integer process, List<String> networks) {
+        String version,
+        List<LinkFacts> links,
+        List<String> warnings,
+        String instance,
+        Integer process,
+        List<String> networks) {
     private static final Set<KeyType> KEYS_OF_OLDER =
             Set.of(KeyType.ED25519, KeyType.SECP256K1, KeyType.BLS12_381, KeyType.ML_DSA_65);
 

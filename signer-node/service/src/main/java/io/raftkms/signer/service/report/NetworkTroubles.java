@@ -48,8 +48,8 @@ final class NetworkTroubles {
         this.report = report;
         this.chain = chain;
         // An older member also drops the settings of the others from its report.
-        boolean reported = report.answering().stream()
-                .anyMatch(member -> member.name().equals(report.self()) && !isOlder(member));
+        boolean reported =
+                report.answering().stream().anyMatch(member -> member.name().equals(report.self()) && !isOlder(member));
         this.members = report.answering().stream()
                 .filter(member -> reported && has(member))
                 .sorted(Comparator.comparing((Member member) -> !member.name().equals(report.self()))
@@ -68,7 +68,9 @@ final class NetworkTroubles {
     Optional<ChainTrouble> find() {
         return mismatches().filter(Mismatch::acute).findFirst().map(mismatch -> {
             Optional<ReasonCode> refusal = Optional.of(ReasonCode.WRONG_NETWORK)
-                    .filter(code -> chain.lastUnsigned().filter(NetworkTroubles::isRefused).isPresent());
+                    .filter(code -> chain.lastUnsigned()
+                            .filter(NetworkTroubles::isRefused)
+                            .isPresent());
             boolean canSign = chain.signs() || (refusal.isEmpty() && ofKey().isEmpty());
             return new ChainTrouble(ChainState.NETWORK_MISMATCH, canSign, refusal, mismatch.why());
         });
@@ -151,7 +153,8 @@ final class NetworkTroubles {
 
     private Optional<Need> ofChainId() {
         return Network.ofChainId(chain.id())
-                .filter(network -> members.stream().allMatch(member -> setting(member).isEmpty()))
+                .filter(network ->
+                        members.stream().allMatch(member -> setting(member).isEmpty()))
                 .map(network -> new Need(network, "it has the id of a chain of " + network.title(), true));
     }
 
@@ -173,7 +176,8 @@ final class NetworkTroubles {
     private String advice(Need need, List<Member> lacking) {
         List<String> steps = new ArrayList<>();
         if (need.onlyById()) {
-            steps.add("if the chain runs upstream CometBFT, name " + Network.stock().name() + " instead");
+            steps.add("if the chain runs upstream CometBFT, name "
+                    + Network.stock().name() + " instead");
         }
         if (chain.lastUnsigned().isPresent()) {
             steps.add("if the chain waits for the refused vote, restart the node afterwards");
@@ -184,7 +188,8 @@ final class NetworkTroubles {
                     + DefinedChain.command("set", chain.id(), ConfigurationPaths.ofSelf(report)) + " --network "
                     + need.network().name();
         }
-        return "set " + NetworkSetting.line(need.network()) + " in the chain's [[chain]] table on " + names(lacking) + aside
+        return "set " + NetworkSetting.line(need.network()) + " in the chain's [[chain]] table on " + names(lacking)
+                + aside
                 + ", then run " + (lacking.size() == 1 ? "there" : "on each") + ": raftkms reload -c "
                 + ConfigurationPaths.of(report, lacking.get(0).name());
     }
@@ -269,7 +274,8 @@ final class NetworkTroubles {
 
     private static boolean isOf(List<Member> some, HeldLink link) {
         return link.holder().kind() != HolderKind.RELAY
-                && some.stream().anyMatch(member -> member.name().equals(link.holder().name()));
+                && some.stream()
+                        .anyMatch(member -> member.name().equals(link.holder().name()));
     }
 
     private static String names(List<Member> some) {

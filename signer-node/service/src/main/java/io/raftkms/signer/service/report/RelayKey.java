@@ -1,9 +1,9 @@
 package io.raftkms.signer.service.report;
 
-import io.raftkms.protocol.network.Network;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.signing.reason.OlderReasons;
 import io.raftkms.signer.signing.reason.Reason;
 import io.raftkms.signer.signing.reason.ReasonCode;
@@ -16,7 +16,8 @@ import java.util.Optional;
  * @param stoppedCode the code of that reason; null also from older releases
  * @param network the name of the chain's network; null from older releases
  */
-public record RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode, String network) {
+public record RelayKey(
+        String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode, String network) {
     /** As an older release reports it. */
     public RelayKey(String chainId, String publicKey, boolean enrolled, String stopped, String stoppedCode) {
         this(chainId, publicKey, enrolled, stopped, stoppedCode, null);

@@ -91,12 +91,34 @@ public record RelayReport(
     /** The same report, when this time has passed since it was heard. */
     public RelayReport after(long millis) {
         return new RelayReport(
-                name, address, version, millis, certificateUntil, links, warnings, instance, process, chains, title, tooOldFor);
+                name,
+                address,
+                version,
+                millis,
+                certificateUntil,
+                links,
+                warnings,
+                instance,
+                process,
+                chains,
+                title,
+                tooOldFor);
     }
 
     RelayReport with(List<LinkFacts> now) {
         return new RelayReport(
-                name, address, version, heardMs, certificateUntil, now, warnings, instance, process, chains, title, tooOldFor);
+                name,
+                address,
+                version,
+                heardMs,
+                certificateUntil,
+                now,
+                warnings,
+                instance,
+                process,
+                chains,
+                title,
+                tooOldFor);
     }
 
     /** The newest report on each copy of each relay, by name. */
@@ -149,7 +171,18 @@ public record RelayReport(
                 .min(Comparator.naturalOrder())
                 .orElse(address);
         return new RelayReport(
-                name, first, version, heardMs, certificateUntil, links, warnings, instance, process, chains, title, tooOldFor);
+                name,
+                first,
+                version,
+                heardMs,
+                certificateUntil,
+                links,
+                warnings,
+                instance,
+                process,
+                chains,
+                title,
+                tooOldFor);
     }
 
     /**
@@ -180,6 +213,17 @@ public record RelayReport(
                 .orElse(WHERE.get(WHERE.size() - 1));
         String own = RelayIdentity.commonName(name) + (copies.size() == 1 ? "" : "@" + where.apply(this));
         return new RelayReport(
-                name, address, version, heardMs, certificateUntil, links, warnings, instance, process, chains, own, tooOldFor);
+                name,
+                address,
+                version,
+                heardMs,
+                certificateUntil,
+                links,
+                warnings,
+                instance,
+                process,
+                chains,
+                own,
+                tooOldFor);
     }
 }

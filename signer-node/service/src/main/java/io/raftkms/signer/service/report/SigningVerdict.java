@@ -31,10 +31,7 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
                 .toList();
         Optional<NotReady> trouble = expected.isEmpty()
                 ? Optional.of(ChainSummary.ofNone(report, report.chains()))
-                : expected.stream()
-                        .filter(chain -> !chain.signs())
-                        .findFirst()
-                        .map(ChainStatus::why);
+                : expected.stream().filter(chain -> !chain.signs()).findFirst().map(ChainStatus::why);
         List<String> warnings = StatusWarnings.of(report, chains);
         return trouble.map(why ->
                         new SigningVerdict(false, "NOT SIGNING: " + why.headline(), why.cause(), why.next(), warnings))
@@ -45,7 +42,8 @@ public record SigningVerdict(boolean signing, String headline, String cause, Str
     public static Optional<NotReady> lost(ClusterReport report) {
         List<ChainEvidence> chains = ChainEvidence.all(report);
         return chains.stream()
-                .flatMap(chain -> Stream.of(new NetworkTroubles(report, chain).find(), new RequestTroubles(report, chain).find())
+                .flatMap(chain -> Stream.of(
+                                new NetworkTroubles(report, chain).find(), new RequestTroubles(report, chain).find())
                         .flatMap(Optional::stream)
                         .filter(trouble -> !trouble.canSign() && isExpected(report, chain, chains)))
                 .findFirst()

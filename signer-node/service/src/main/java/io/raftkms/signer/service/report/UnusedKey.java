@@ -20,7 +20,8 @@ public record UnusedKey(String chainId, String publicKey, String address) {
             return List.of();
         }
         return ledger.keys().stream()
-                .filter(key -> !key.sealed() && !DefinedChain.isIn(ledger, key.key().chainId()))
+                .filter(key ->
+                        !key.sealed() && !DefinedChain.isIn(ledger, key.key().chainId()))
                 .map(KeyReport::of)
                 .filter(key -> members.stream().noneMatch(member -> has(member, key) || serves(member, key.chainId())))
                 .map(key -> new UnusedKey(key.chainId(), key.publicKey(), key.address()))

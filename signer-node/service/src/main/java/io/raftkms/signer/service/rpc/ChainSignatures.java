@@ -1,12 +1,11 @@
 package io.raftkms.signer.service.rpc;
 
-import io.raftkms.protocol.KeyType;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.io.IOException;
 import java.time.Duration;
@@ -47,10 +46,11 @@ public final class ChainSignatures {
 
     /** Position of the key's precommit in a commit, if it has a valid or an aggregated one above the mark. */
     public Optional<HeightRoundStep> above(HeightRoundStep mark, Commit commit) {
-        return precommit(commit).flatMap(found -> found.vote(key.chainId())
-                .at()
-                .filter(at -> at.compareTo(mark) > 0)
-                .filter(at -> isAggregated(found) || verifies(found)));
+        return precommit(commit)
+                .flatMap(found -> found.vote(key.chainId())
+                        .at()
+                        .filter(at -> at.compareTo(mark) > 0)
+                        .filter(at -> isAggregated(found) || verifies(found)));
     }
 
     /** Whether the commit lists a precommit of the key in an aggregate, so that the node could have invented it. */
@@ -89,7 +89,8 @@ public final class ChainSignatures {
      * @param newest height of the newest block, as the node says; 0 if it did not answer
      * @param trouble why fewer commits were read than there are to read; empty if nothing failed
      */
-    public record Search(Optional<HeightRoundStep> highest, boolean onlyClaimed, long newest, Optional<String> trouble) {}
+    public record Search(
+            Optional<HeightRoundStep> highest, boolean onlyClaimed, long newest, Optional<String> trouble) {}
 
     /**
      * Searches a node's commits for signatures above a mark. A node that is catching up is searched too: what the key

@@ -1,11 +1,10 @@
 package io.raftkms.signer.service.rpc;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.files.Bech32;
 import io.raftkms.protocol.network.Network;
-import java.util.HexFormat;
-import io.raftkms.protocol.signbytes.BlockId;
-import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.GoTime;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.io.Json;
@@ -14,6 +13,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

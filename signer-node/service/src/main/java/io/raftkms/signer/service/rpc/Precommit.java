@@ -1,8 +1,8 @@
 package io.raftkms.signer.service.rpc;
 
-import io.raftkms.protocol.network.Network;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.GoTime;

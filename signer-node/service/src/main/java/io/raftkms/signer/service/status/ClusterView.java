@@ -1,8 +1,5 @@
 package io.raftkms.signer.service.status;
 
-import io.raftkms.signer.service.api.ChainSelection;
-import io.raftkms.signer.service.report.MembersReport;
-import io.raftkms.signer.signing.peer.PeerCall;
 import io.raftkms.consensus.GroupStatus;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberId;
@@ -13,6 +10,7 @@ import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.Nothing;
 import io.raftkms.signer.service.calls.PeerCalls;
@@ -21,9 +19,11 @@ import io.raftkms.signer.service.report.ClusterHealth;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.SigningVerdict;
 import io.raftkms.signer.service.report.UnusedKey;
+import io.raftkms.signer.signing.peer.PeerCall;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

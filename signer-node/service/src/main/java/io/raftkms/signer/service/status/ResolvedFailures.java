@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.status;
 
-import java.util.stream.Collectors;
 import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -15,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -60,10 +60,12 @@ final class ResolvedFailures {
     /** The same links; must be called every few seconds, so that a change in the ledger is noticed in time. */
     List<LinkFacts> withoutResolved(List<LinkFacts> links, LedgerState ledger) {
         long now = nanoTime.getAsLong();
-        Map<String, List<KeyState>> keys =
-                ledger.keys().stream().collect(Collectors.groupingBy(key -> key.key().chainId()));
+        Map<String, List<KeyState>> keys = ledger.keys().stream()
+                .collect(Collectors.groupingBy(key -> key.key().chainId()));
         return links.stream()
-                .map(link -> hasEnded(link, keys.getOrDefault(link.chainId(), List.of()), now) ? link.withoutFailures() : link)
+                .map(link -> hasEnded(link, keys.getOrDefault(link.chainId(), List.of()), now)
+                        ? link.withoutFailures()
+                        : link)
                 .toList();
     }
 
@@ -91,9 +93,7 @@ final class ResolvedFailures {
     }
 
     private long termsSince(String chain, List<KeyState> keys, long now) {
-        List<Object> present = keys.stream()
-                .map(ResolvedFailures::terms)
-                .toList();
+        List<Object> present = keys.stream().map(ResolvedFailures::terms).toList();
         return terms.merge(
                         chain,
                         new KeyConditions(present, start, now),

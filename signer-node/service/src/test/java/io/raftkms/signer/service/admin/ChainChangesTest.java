@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.admin;
 
-import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,6 +8,7 @@ import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.rule.Enrolment;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -49,7 +49,11 @@ class ChainChangesTest {
 
         refused("already switched", CHAIN, PENDING);
         refused("already switched", PENDING.withRemoved(true), PENDING);
-        allowed(new ChainDraft(PENDING).network(Optional.of(Network.ofRawBytes())).definition(), PENDING);
+        allowed(
+                new ChainDraft(PENDING)
+                        .network(Optional.of(Network.ofRawBytes()))
+                        .definition(),
+                PENDING);
     }
 
     @Test

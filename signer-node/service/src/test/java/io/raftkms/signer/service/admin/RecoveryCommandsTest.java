@@ -81,8 +81,11 @@ class RecoveryCommandsTest {
     void keyIsRecoveredBesideItsSealedOtherForm(boolean sealedToo) {
         byte[] secret = new byte[Secp256k1.SECRET_BYTES];
         secret[0] = 1;
-        KeyId signing = new KeyId("chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH, secret).orElseThrow());
-        KeyId former = new KeyId("chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH_UNCOMPRESSED, secret).orElseThrow());
+        KeyId signing = new KeyId(
+                "chain-3", Secp256k1.publicKey(KeyType.SECP256K1_ETH, secret).orElseThrow());
+        KeyId former = new KeyId(
+                "chain-3",
+                Secp256k1.publicKey(KeyType.SECP256K1_ETH_UNCOMPRESSED, secret).orElseThrow());
         answerVersion(4);
 
         new RecoveryCommands(member, ledger, "cluster", () -> List.of(signing))

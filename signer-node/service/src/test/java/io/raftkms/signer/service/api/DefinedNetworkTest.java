@@ -1,12 +1,12 @@
 package io.raftkms.signer.service.api;
 
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.config.NetworkSetting;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import io.raftkms.protocol.network.Network;
+import io.raftkms.signer.config.NetworkSetting;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Members refuse a definition with a field that they do not know, so the new fields appear only where they are needed. */

@@ -1,6 +1,5 @@
 package io.raftkms.signer.service.calls;
 
-import io.raftkms.signer.service.api.ChainSelection;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -14,6 +13,7 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ServedCall;
 import io.raftkms.signer.service.admin.GuessReturnsTest;
 import io.raftkms.signer.service.api.AdminJson;
+import io.raftkms.signer.service.api.ChainSelection;
 import io.raftkms.signer.service.calls.PeerCalls.DrillReply;
 import io.raftkms.signer.service.calls.PeerCalls.DrillStep;
 import io.raftkms.signer.service.calls.PeerCalls.ForwardedCommand;
@@ -112,7 +112,8 @@ class PeerCallsTest {
     @Test
     void onlyCallersWithTheRightReachTheService() {
         assertThat(admitted(PeerCalls.ANSWERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
-        assertThat(admitted(PeerCalls.SELECTED_FACTS, new ChainSelection(Set.of()))).isEqualTo(EVERYONE);
+        assertThat(admitted(PeerCalls.SELECTED_FACTS, new ChainSelection(Set.of())))
+                .isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MINUTES, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.MEMBERS, Nothing.NOTHING)).isEqualTo(EVERYONE);
         assertThat(admitted(PeerCalls.FILE_CHAINS, Nothing.NOTHING)).isEqualTo(EVERYONE);

@@ -1,6 +1,7 @@
 package io.raftkms.signer.service.chain;
 
-import java.util.concurrent.atomic.AtomicLong;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
@@ -18,6 +19,7 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.KeyFormat;
+import io.raftkms.signer.service.chain.MarkConfirmation.Progress.Kind;
 import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.Commit;
@@ -32,14 +34,12 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.raftkms.signer.service.chain.MarkConfirmation.Progress.Kind;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /**
  * A chain whose votes have no time and whose commits have one aggregate signature. It makes a block each second, and the
@@ -56,7 +56,8 @@ class AggregatedCommitsTest {
     private final Clock clock = Clock.fixed(NOW, ZoneOffset.UTC);
     private final KeyId key = new KeyId(
             CHAIN,
-            new ConsensusPublicKey(KeyType.BLS12_381, ByteString.copyFrom(Base64.getDecoder().decode(BLS_KEY))));
+            new ConsensusPublicKey(
+                    KeyType.BLS12_381, ByteString.copyFrom(Base64.getDecoder().decode(BLS_KEY))));
     private final SignerMetrics metrics = new SignerMetrics();
 
     @AutoClose
@@ -122,7 +123,11 @@ class AggregatedCommitsTest {
 
         lookAt(509);
 
-        assertThat(watch.warnings()).singleElement().asString().startsWith("WARNING").contains("block 508");
+        assertThat(watch.warnings())
+                .singleElement()
+                .asString()
+                .startsWith("WARNING")
+                .contains("block 508");
         assertThat(metrics.text()).contains("result=\"foreign\"} 0");
         assertThat(state().pause()).isEmpty();
         assertThat(state().mark().height()).isEqualTo(507);

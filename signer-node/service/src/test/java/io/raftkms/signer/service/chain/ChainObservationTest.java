@@ -1,20 +1,17 @@
 package io.raftkms.signer.service.chain;
 
-import com.google.protobuf.ByteString;
-import io.raftkms.protocol.signbytes.BlockId;
-import io.raftkms.protocol.signbytes.CanonicalMessage;
-import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
-import io.raftkms.signer.service.rpc.Commit;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
@@ -26,6 +23,7 @@ import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.io.Json;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
 import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.rpc.Commit;
 import io.raftkms.signer.service.rpc.FakeNode;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
@@ -44,6 +42,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a leader observes of a chain whose block 100 has just appeared, with a block every second. */
 @Timeout(120)
@@ -92,7 +92,13 @@ class ChainObservationTest {
         nanos.addAndGet(Duration.ofMillis(300).toNanos());
 
         ChainObservation expected = new ChainObservation(
-                CHAIN, 104L, 300L, false, null, null, List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0)));
+                CHAIN,
+                104L,
+                300L,
+                false,
+                null,
+                null,
+                List.of(new KeyObservation(address, true, 0.1, 4, 2, 1, 2, 1, false, 0)));
         assertThat(seen()).isEqualTo(expected);
         assertThat(Json.LENIENT.writeValueAsString(seen()))
                 .contains("\"missed_in_a_row\":2,\"signed_but_missing_in_a_row\":1,")

@@ -63,7 +63,8 @@ class RandomNoncesTest {
     }
 
     private static Commit commit(WatchedKey watched, long height, Instant time) {
-        ByteString signature = sign(watched.key().publicKey(), vote(height, time).signBytes());
+        ByteString signature =
+                sign(watched.key().publicKey(), vote(height, time).signBytes());
         Precommit precommit = new Precommit(height, 0, BlockId.NIL, Optional.of(time), time, signature, false);
         return new Commit(height, 0, BlockId.NIL, time, Map.of(watched.address(), Optional.of(precommit)), true, 1, "");
     }

@@ -1,17 +1,15 @@
 package io.raftkms.signer.service.member;
 
-import io.raftkms.signer.config.NetworkSetting;
-import java.util.HashMap;
-import java.util.Map;
-import io.raftkms.protocol.network.Network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.consensus.tls.RelayIdentity.RelayCaller;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.RecordedKey;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.report.FromRelay;
@@ -27,8 +25,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

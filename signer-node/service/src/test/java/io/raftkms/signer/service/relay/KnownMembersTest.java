@@ -1,14 +1,14 @@
 package io.raftkms.signer.service.relay;
 
-import io.raftkms.protocol.network.Network;
-import io.raftkms.signer.config.NetworkSetting;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.peer.RelayChannel;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.config.ConfigurationFile;
 import io.raftkms.signer.config.ConfigurationReading;
+import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.RelayConfiguration;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.report.FromRelay;

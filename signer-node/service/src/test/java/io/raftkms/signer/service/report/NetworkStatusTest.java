@@ -211,7 +211,8 @@ class NetworkStatusTest {
 
     @Test
     void addressIsInBech32OnlyWithAKnownPrefix() {
-        assertThat(line().addresses()).containsExactly(new ChainStatus.Address(address().hex(), null));
+        assertThat(line().addresses())
+                .containsExactly(new ChainStatus.Address(address().hex(), null));
 
         chain = "cosmoshub-4";
         assertThat(line().bech32Addresses()).containsExactly(address().bech32("cosmosvalcons"));
@@ -272,7 +273,8 @@ class NetworkStatusTest {
         LedgerReport.Mark mark = new LedgerReport.Mark(9, 0, "prevote");
         KeyReport key = new KeyReport(
                 chain, "ed25519", publicKey, address().hex(), "new chain", mark, 3, keyState, null, null, null, null);
-        List<ClusterReport.Member> members = Stream.of("a", "b").map(this::member).toList();
+        List<ClusterReport.Member> members =
+                Stream.of("a", "b").map(this::member).toList();
         return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(key), List.of());
     }
 
@@ -283,7 +285,10 @@ class NetworkStatusTest {
                 observed,
                 List.of(),
                 List.of(),
-                defined ? List.of(new DefinedChain(chain, false, null, null, address().hex(), null)) : List.of(),
+                defined
+                        ? List.of(new DefinedChain(
+                                chain, false, null, null, address().hex(), null))
+                        : List.of(),
                 older.contains(name) ? null : List.of(new ChainFacts.Traits(chain, settings.get(name), prefix)));
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
         MemberFacts facts = new MemberFacts(

@@ -72,7 +72,8 @@ class ChainSignaturesTest {
     void signaturesUpToTheMarkAreNoneAboveIt() throws Exception {
         signs(height -> height <= 912_345);
 
-        assertThat(search(912_345)).isEqualTo(new ChainSignatures.Search(Optional.empty(), false, NEWEST, Optional.empty()));
+        assertThat(search(912_345))
+                .isEqualTo(new ChainSignatures.Search(Optional.empty(), false, NEWEST, Optional.empty()));
         HeightRoundStep justBefore = new HeightRoundStep(912_345, 0, Step.PREVOTE);
         assertThat(signatures
                         .search(new NodeRpc(node.uri()), justBefore, LIMIT, nanos::get)

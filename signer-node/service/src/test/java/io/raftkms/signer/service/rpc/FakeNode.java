@@ -327,9 +327,8 @@ public final class FakeNode implements AutoCloseable {
     }
 
     private String validators(HttpExchange exchange) {
-        long block = exchange.getRequestURI().getQuery().contains("height=")
-                ? parameter(exchange, "height")
-                : openHeight();
+        long block =
+                exchange.getRequestURI().getQuery().contains("height=") ? parameter(exchange, "height") : openHeight();
         Map<String, Long> powers = validators.apply(block);
         long perPage = parameter(exchange, "per_page");
         String page = powers.keySet().stream()

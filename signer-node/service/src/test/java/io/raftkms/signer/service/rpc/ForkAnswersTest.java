@@ -1,7 +1,12 @@
 package io.raftkms.signer.service.rpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.ConsensusPublicKey;
@@ -16,15 +21,10 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import org.junit.jupiter.api.Test;
 
 /**
  * Answers of real nodes, each with one validator and a throw-away key: berachain/cometbft bera-v1.x (880521c8),
@@ -143,7 +143,8 @@ class ForkAnswersTest {
             node.answersOnce("/status", 200, tree(fork, "status").toString());
             node.answersOnce("/commit", 200, tree(fork, "commit").toString());
 
-            RpcReply reply = LoopbackRpc.read(chainId(fork), node.uri().getPort(), new RpcQuestion(RpcMethod.COMMIT, 2, 0))
+            RpcReply reply = LoopbackRpc.read(
+                            chainId(fork), node.uri().getPort(), new RpcQuestion(RpcMethod.COMMIT, 2, 0))
                     .get();
 
             assertThat(JSON.readTree(reply.body())).isEqualTo(tree(fork, "commit"));
@@ -169,7 +170,8 @@ class ForkAnswersTest {
         String key = tree(fork, "validators").findPath("pub_key").path("value").asText();
         return new ChainSignatures(new KeyId(
                 chainId(fork),
-                new ConsensusPublicKey(type, ByteString.copyFrom(Base64.getDecoder().decode(key)))));
+                new ConsensusPublicKey(
+                        type, ByteString.copyFrom(Base64.getDecoder().decode(key)))));
     }
 
     private static String chainId(String fork) throws IOException {

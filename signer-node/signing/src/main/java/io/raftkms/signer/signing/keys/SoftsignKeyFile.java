@@ -1,8 +1,8 @@
 package io.raftkms.signer.signing.keys;
 
 import io.raftkms.protocol.KeyType;
-import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.EncryptedKeyFile;
+import io.raftkms.protocol.files.FileFormatException;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.protocol.files.ImportedKey;
 import io.raftkms.protocol.files.Passphrase;

@@ -213,8 +213,8 @@ public final class LeaderSigning {
             Network network = asked.network();
             network.secondExtension(vote)
                     .filter(network::needsRecord)
-                    .ifPresent(raw ->
-                            report(() -> unlogged.decidedRawBytes(asked.key(), asked.validator(), raw, Optional.empty())));
+                    .ifPresent(raw -> report(
+                            () -> unlogged.decidedRawBytes(asked.key(), asked.validator(), raw, Optional.empty())));
         }
         return answer;
     }
@@ -360,7 +360,8 @@ public final class LeaderSigning {
         }
         long height = state.get().mark().height();
         return asked.network().isPremature(asked.request(), height)
-                ? Optional.of(ReasonCode.RAW_BYTES_TOO_EARLY.because(asked.request().uniqueId(), height))
+                ? Optional.of(
+                        ReasonCode.RAW_BYTES_TOO_EARLY.because(asked.request().uniqueId(), height))
                 : Optional.empty();
     }
 

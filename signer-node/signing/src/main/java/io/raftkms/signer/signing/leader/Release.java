@@ -168,7 +168,9 @@ public final class Release {
         if (second.isEmpty()) {
             return signWithExtension(key, reserved, request, remaining);
         }
-        if (CanonicalMessage.parse(reserved).filter(Release::isPrecommitForBlock).isEmpty()
+        if (CanonicalMessage.parse(reserved)
+                        .filter(Release::isPrecommitForBlock)
+                        .isEmpty()
                 || RawBytesGuard.mayBeSignBytes(second.get())) {
             return defect("a second extension belongs to a precommit for a block, and must not look like sign bytes");
         }

@@ -32,8 +32,14 @@ public record LastAnswers(
     /** A vote that is signed later may miss its block. */
     static final Duration LATE = Duration.ofSeconds(1);
 
-    public static final LastAnswers NONE =
-            new LastAnswers(Optional.empty(), 0, Optional.empty(), Optional.empty(), Optional.empty(), Precommits.NONE, Optional.empty());
+    public static final LastAnswers NONE = new LastAnswers(
+            Optional.empty(),
+            0,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Precommits.NONE,
+            Optional.empty());
 
     /**
      * A request without a signature.
@@ -92,7 +98,9 @@ public record LastAnswers(
     }
 
     LastAnswers showing(Optional<Network> shown) {
-        return shown.equals(network) ? this : new LastAnswers(signed, late, last, proposal, rawBytes, precommits, shown);
+        return shown.equals(network)
+                ? this
+                : new LastAnswers(signed, late, last, proposal, rawBytes, precommits, shown);
     }
 
     LastAnswers withAnswer(
@@ -113,7 +121,8 @@ public record LastAnswers(
             // The node is on the link's chain now.
             case PUBLIC_KEY ->
                 last.flatMap(Failure::otherChain).isPresent()
-                        ? new LastAnswers(signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE, network)
+                        ? new LastAnswers(
+                                signed, late, Optional.empty(), Optional.empty(), rawBytes, Precommits.NONE, network)
                         : this;
             case DROPPED, PONG -> this;
         };

@@ -136,7 +136,10 @@ public record LinkReasons(
                 request.apply(last),
                 request.apply(proposal),
                 request.apply(rawBytes),
-                Optional.ofNullable(network).flatMap(Network::named).map(Network::name).orElse(null));
+                Optional.ofNullable(network)
+                        .flatMap(Network::named)
+                        .map(Network::name)
+                        .orElse(null));
     }
 
     /** The same, without the requests, once the cause of their failure has ended. */

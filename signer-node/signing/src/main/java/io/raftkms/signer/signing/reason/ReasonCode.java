@@ -299,7 +299,9 @@ public enum ReasonCode {
 
     private static String setNetwork(Situation s) {
         return s.network().isPresent()
-                ? s.inChainTable("network = \"" + s.network().get() + "\"", "--network " + s.network().get())
+                ? s.inChainTable(
+                        "network = \"" + s.network().get() + "\"",
+                        "--network " + s.network().get())
                 : "choose the node's network (docs/networks.md), and " + s.inChainTable("network", "--network NAME");
     }
 

@@ -227,8 +227,7 @@ class NetworkSigningTest {
             SecretSeed seed = SecretSeed.random(type == KeyType.BLS12_381 ? KeyType.ED25519 : type, new SecureRandom());
             key = new KeyId(CHAIN, seed.publicKey());
             VerifiedKey signer = new VerifiedKey(new SoftsignConsensusKey(seed), key.publicKey(), () -> 0);
-            Release release = new Release(
-                    id -> Optional.of(signer), SignedHeightsRecord.NONE, reason -> {});
+            Release release = new Release(id -> Optional.of(signer), SignedHeightsRecord.NONE, reason -> {});
             SigningConditions conditions =
                     new SigningConditions(this, chain -> true, SignedHeightsRecord.NONE, (state, request) -> false);
             guesses = new Guesses(

@@ -159,7 +159,8 @@ class RelaySignatureServiceTest {
         second.answer(Refused.byMember(ReasonCode.KEY_NOT_CONFIGURED.because("this key", "chain-1")));
 
         assertThat(result)
-                .isCompletedWithValue(Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader", "it")));
+                .isCompletedWithValue(
+                        Refused.byMember(ReasonCode.RAW_BYTES_OFF.because("chain-1", "the leader", "it")));
     }
 
     @Test

@@ -118,7 +118,13 @@ public final class LinkFixture implements AutoCloseable {
     public ValidatorLinks memberWithRawBytes(SimulatedValidator validator) {
         LinkSettings link = link(validator.name(), address(validator.address(), Optional.empty()), LinkMode.ALL);
         LinkSettings allowed = new LinkSettings(
-                link.name(), link.address(), link.chainId(), link.maxHeight(), link.identity(), link.mode(), Network.ofRawBytes());
+                link.name(),
+                link.address(),
+                link.chainId(),
+                link.maxHeight(),
+                link.identity(),
+                link.mode(),
+                Network.ofRawBytes());
         return member(Transport.available(), signatures, List.of(allowed));
     }
 

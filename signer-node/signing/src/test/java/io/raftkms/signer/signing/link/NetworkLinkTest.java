@@ -175,11 +175,15 @@ class NetworkLinkTest {
 
         /** Fails where a node of the network would reject the reply. */
         PrivvalReply ask(Network as, PrivvalRequest request) throws Exception {
-            channel.writeInbound(Unpooled.wrappedBuffer(Delimited.frame(as.node().encode(request, ADDRESS))));
+            channel.writeInbound(
+                    Unpooled.wrappedBuffer(Delimited.frame(as.node().encode(request, ADDRESS))));
             channel.runPendingTasks();
             ByteBuffer framed = ByteBuffer.wrap(HandshakeHandler.readAndRelease(channel.<ByteBuf>readOutbound()));
             return as.node()
-                    .decode(request, ADDRESS, new DelimitedReader(10_240).read(framed).orElseThrow());
+                    .decode(
+                            request,
+                            ADDRESS,
+                            new DelimitedReader(10_240).read(framed).orElseThrow());
         }
 
         @Override
@@ -193,7 +197,9 @@ class NetworkLinkTest {
             passedOn.add(request);
             return CompletableFuture.completedFuture(new SignatureResult.Signed(
                     SIGNATURE,
-                    request instanceof PrivvalRequest.SignVote sign ? sign.vote().timestamp() : Requests.TIME,
+                    request instanceof PrivvalRequest.SignVote sign
+                            ? sign.vote().timestamp()
+                            : Requests.TIME,
                     Optional.empty()));
         }
 

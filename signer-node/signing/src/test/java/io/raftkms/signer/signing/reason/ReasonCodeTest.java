@@ -29,7 +29,9 @@ class ReasonCodeTest {
     void hasASentenceWithoutACommandAndAdviceThatNeverClosesTheAskedHeight(ReasonCode code) {
         assertThat(ReasonCode.ofWord(code.word())).isEqualTo(code);
         assertThat(code.summary()).isNotBlank().doesNotContain(",", ";", ":");
-        assertThat(code.because("one", "two", "three", "four").sentence()).isNotBlank().doesNotContain("raftkms", "%");
+        assertThat(code.because("one", "two", "three", "four").sentence())
+                .isNotBlank()
+                .doesNotContain("raftkms", "%");
         for (Situation situation : allSituations()) {
             String advice = code.advice(situation);
             assertThat(advice).isNotBlank().doesNotContain("FILE", "null", "2147483647");

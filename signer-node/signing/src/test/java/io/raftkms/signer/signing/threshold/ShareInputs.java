@@ -33,7 +33,9 @@ public final class ShareInputs {
 
     /** As a call of another member. The key is added behind it, so that the call is not refused for that alone. */
     public synchronized void call(byte[] bytes) throws Exception {
-        Network.all().forEach(network -> network.requestOf("chain", ByteString.copyFrom(bytes)).ifPresent(network::violation));
+        Network.all()
+                .forEach(network ->
+                        network.requestOf("chain", ByteString.copyFrom(bytes)).ifPresent(network::violation));
         Call key = Call.newBuilder()
                 .setPublicKey(members().key.publicKey().bytes())
                 .build();

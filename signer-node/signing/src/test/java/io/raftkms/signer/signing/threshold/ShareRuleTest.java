@@ -149,8 +149,8 @@ class ShareRuleTest {
     @Test
     void givesAShareForARevealOnlyNearItsOwnMark() {
         Network greenfield = Network.named("greenfield").orElseThrow();
-        ByteString reveal =
-                greenfield.signBytes(greenfield.node().extras(Requests.CHAIN, 20).get(0));
+        ByteString reveal = greenfield.signBytes(
+                greenfield.node().extras(Requests.CHAIN, 20).get(0));
         assertRefused(ask(reveal), "lacks network = \"greenfield\"");
 
         members.get("b").setting = greenfield;
