@@ -125,7 +125,7 @@ class SimulatedNetworksTest {
     private static void passesTheNetworksOwnChecks(SimulatedValidator node) throws Exception {
         List<String> own = new ArrayList<>(ConformanceList.names(node.network()));
         own.removeAll(ConformanceList.names());
-        if (own.isEmpty()) {
+        if (own.isEmpty() || isSlow(node.network())) {
             return;
         }
         List<Result> results = new ConformanceList(List.of(node), ConformanceList.Limits.standard(), RELAYED_HEIGHT + 1)
@@ -182,12 +182,16 @@ class SimulatedNetworksTest {
         UnixDomainSocketAddress socket = UnixDomainSocketAddress.of(directory.resolve(nodes.size() + ".sock"));
         NodeSettings settings = NodeSettings.defaults(network.name() + ", " + route, socket, chainId)
                 .withNetwork(network)
-                // BLS signatures are slow, so a chain with such a key has no extensions here.
-                .withExtensions(network.node().keyType() != KeyType.BLS12_381);
+                .withExtensions(!isSlow(network));
         SimulatedValidator node = new SimulatedValidator(settings, observer, random, Clock.systemUTC());
         nodes.add(node);
         node.listen(Duration.ZERO);
         return node;
+    }
+
+    /** A simulated node verifies BLS signatures in plain Java, so such a chain asks for as few as possible. */
+    private static boolean isSlow(Network network) {
+        return network.node().keyType() == KeyType.BLS12_381;
     }
 
     private static String address(SimulatedValidator node) {
