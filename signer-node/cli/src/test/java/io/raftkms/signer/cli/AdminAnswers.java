@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli;
 
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.FailureReport;
 import java.io.IOException;
@@ -60,7 +62,7 @@ public final class AdminAnswers implements AutoCloseable {
                 return;
             }
         }
-        Object answer = answers.get(text.split(" ")[1]);
+        Object answer = answerTo(text.split(" ")[1]);
         byte[] body = AdminJson.bytes(answer);
         String status = answer instanceof FailureReport ? "409 Conflict" : "200 OK";
         String head = "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Length: " + body.length + "\r\n\r\n";
@@ -69,6 +71,13 @@ public final class AdminAnswers implements AutoCloseable {
         while (reply.hasRemaining()) {
             channel.write(reply);
         }
+    }
+
+    /** Commands find the leader with a short form of the status. */
+    private Object answerTo(String path) {
+        return path.equals("/v1/members") && answers.get("/api/status") instanceof ClusterReport status
+                ? answers.getOrDefault(path, MembersReport.of(status))
+                : answers.get(path);
     }
 
     @Override

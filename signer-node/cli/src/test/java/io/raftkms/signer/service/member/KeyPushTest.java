@@ -348,9 +348,10 @@ class KeyPushTest {
     }
 
     private Path file(String member, SecretSeed key, String suffix) {
+        String form = key.type() == KeyType.SECP256K1_ETH ? "-compressed" : "";
         return scene.file(member)
                 .resolveSibling("pushed-keys")
-                .resolve(ConsensusAddress.of(key.publicKey()).hex() + suffix);
+                .resolve(ConsensusAddress.of(key.publicKey()).hex() + form + suffix);
     }
 
     private String audit(String member) throws IOException {
