@@ -110,7 +110,7 @@ final class RequestLog {
 
         SigningOutcome rawBytesSigned(ByteString signature, String connection) {
             PrivvalRequest.SignRawBytes raw = (PrivvalRequest.SignRawBytes) asked.request();
-            return signed(settings.network().signBytes(raw), signature, Instant.EPOCH, connection);
+            return signed(Network.of(raw).signBytes(raw), signature, Instant.EPOCH, connection);
         }
 
         private SigningOutcome signed(ByteString bytes, ByteString signature, Instant timestamp, String connection) {
