@@ -83,11 +83,9 @@ class SimulatedNetworksTest {
                 chains.add(configure(network, observer));
             }
             members.start(members.names());
-            // A pause of the JVM ends a term even in a cluster of one. Both commands can be repeated.
-            StatusScene.soon().untilAsserted(members::finalizeUpgrade);
+            members.finalizeUpgrade();
             for (Chain chain : chains) {
-                Command enrol = new Command.Enrol(chain.key(), new Enrolment.NewChain(DIRECT_HEIGHT));
-                StatusScene.soon().untilAsserted(() -> members.commit(enrol));
+                members.commit(new Command.Enrol(chain.key(), new Enrolment.NewChain(DIRECT_HEIGHT)));
             }
 
             try (RelayProcess relay = relay(members, chains)) {

@@ -191,14 +191,15 @@ final class TestMembers implements AutoCloseable {
         settle();
     }
 
-    /** Submits again if a change of leader has kept the command out of the log. */
+    /** Submits again after a change of leader, if the command is not in the log or has no effect the second time. */
     static Answer commit(Supplier<RunningMember> leader, Command command) {
+        boolean repeatable = command instanceof Command.Enrol || command instanceof Command.FinalizeUpgrade;
         Submission outcome = Awaitility.await()
                 .atMost(START)
                 .pollDelay(Duration.ZERO)
                 .until(
                         () -> leader.get().member().submit(command).get(),
-                        one -> !(one instanceof Submission.NoOutcome none && none.neverAppended()));
+                        one -> !(one instanceof Submission.NoOutcome none && (repeatable || none.neverAppended())));
         assertThat(outcome).isInstanceOf(Submission.Applied.class);
         return ((Submission.Applied) outcome).answer();
     }
