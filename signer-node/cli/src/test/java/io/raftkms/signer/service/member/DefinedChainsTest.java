@@ -105,9 +105,7 @@ class DefinedChainsTest {
                 .findFirst()
                 .orElseThrow();
         SimulatedValidator second = node(SECOND);
-        for (String name : members.names()) {
-            keyFiles.create(pushedFile(name), seed);
-        }
+        giveEveryMemberTheKey();
         members.stop(down);
 
         define(definition(key, null, address(second), null));
@@ -203,11 +201,10 @@ class DefinedChainsTest {
     void adviceForAMemberWithoutTheKeyLiftsTheFault() throws Exception {
         start(3, false);
         SimulatedValidator second = node(SECOND);
-        for (String name : members.names()) {
-            keyFiles.create(pushedFile(name), seed);
-        }
+        giveEveryMemberTheKey();
         define(definition(key, null, address(second), null));
         enrol(key);
+        connect(second);
 
         String follower = members.leader().equals("b") ? "c" : "b";
         members.stop(follower);
@@ -220,7 +217,6 @@ class DefinedChainsTest {
                         Optional::isPresent)
                 .orElseThrow();
         follow(warning);
-        connect(second);
         assertThat(signs(second)).isTrue();
         assertNothingIsRed(2);
         assertFirstWasNeverDropped();
@@ -481,6 +477,12 @@ class DefinedChainsTest {
 
     private Path file(String member) {
         return members.configuration(member).file();
+    }
+
+    private void giveEveryMemberTheKey() throws Exception {
+        for (String name : members.names()) {
+            keyFiles.create(pushedFile(name), seed);
+        }
     }
 
     private void edit(String member, UnaryOperator<String> change) throws IOException {

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.KeyType;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.simulator.ChainDriver;
 import io.raftkms.signer.simulator.ChainReport;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
 class KeyTypeMembersTest {
     private static final double SIGNATURES_PER_SECOND = 100;
-    /** Few, since BLS12-381 costs a tenth of a second of a processor for each signature. */
+    /** Few, since the simulated node verifies BLS12-381 slowly. */
     private static final int HEIGHTS = 2;
 
     private static final ByteString EXTENSION = ByteString.copyFromUtf8("price 42");
@@ -32,8 +34,13 @@ class KeyTypeMembersTest {
     @ParameterizedTest
     @EnumSource(names = "ED25519", mode = EnumSource.Mode.EXCLUDE)
     void signForANodeBeforeAndAfterARestartOfTheWholeCluster(KeyType type) throws Exception {
-        try (TestValidators validators = new TestValidators(directory, 1);
+        Network network = type == KeyType.SECP256K1_ETH_UNCOMPRESSED ? Network.named("polygon").orElseThrow() : Network.stock();
+        try (TestValidators validators = new TestValidators(directory, 1, network);
                 TestMembers members = new TestMembers(directory, 3, validators.addresses(), type)) {
+            for (String name : members.names()) {
+                Path file = members.configuration(name).file();
+                Files.writeString(file, Files.readString(file).replace("[[chain]]\n", "[[chain]]\n" + network.setting() + "\n"));
+            }
             members.start(members.names());
             members.enrol();
             validators.start();

@@ -2,6 +2,7 @@ package io.raftkms.signer.service.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.simulator.NodeSettings;
 import io.raftkms.signer.simulator.ObservationCheck;
 import io.raftkms.signer.simulator.ObservationFile;
@@ -29,11 +30,16 @@ final class TestValidators implements AutoCloseable {
 
     /** Assigns an address to each node; no node listens before it is started. */
     TestValidators(Path directory, int count) throws IOException {
+        this(directory, count, Network.stock());
+    }
+
+    /** As the other constructor, with the nodes of a network. */
+    TestValidators(Path directory, int count, Network network) throws IOException {
         observations = directory.resolve("observations.jsonl");
         file = new ObservationFile(observations);
         for (int i = 0; i < count; i++) {
             InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            NodeSettings settings = NodeSettings.defaults("node" + i, any, TestMembers.CHAIN);
+            NodeSettings settings = NodeSettings.defaults("node" + i, any, TestMembers.CHAIN).withNetwork(network);
             SimulatedValidator node = new SimulatedValidator(settings, file, new SecureRandom(), Clock.systemUTC());
             node.listen(Duration.ZERO);
             node.close();
