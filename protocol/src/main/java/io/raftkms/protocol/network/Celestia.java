@@ -12,12 +12,14 @@ import io.raftkms.protocol.signbytes.SignBytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Celestia (celestia-core v0.40.8, since celestia-app v6) signs votes and proposals as upstream does. With tag 9 its nodes ask
  * for raw bytes (CIP-40), which are signed behind a fixed text, with their chain id and their kind.
  */
 record Celestia() implements Network {
+    private static final Pattern CHAIN_IDS = Pattern.compile("celestia|(mocha|arabica)-[0-9]+");
     @Override
     public String name() {
         return "celestia";
@@ -45,7 +47,7 @@ record Celestia() implements Network {
 
     @Override
     public boolean hasChainId(String chainId) {
-        return chainId.matches("celestia|(mocha|arabica)-[0-9]+");
+        return CHAIN_IDS.matcher(chainId).matches();
     }
 
     @Override

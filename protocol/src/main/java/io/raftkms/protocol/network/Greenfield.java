@@ -17,6 +17,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * BNB Greenfield (greenfield-cometbft v1.3.2) signs votes and proposals as upstream does. Before a proposal its nodes ask for a
@@ -29,6 +30,7 @@ import java.util.Optional;
  * </pre>
  */
 record Greenfield() implements Network {
+    private static final Pattern CHAIN_IDS = Pattern.compile("greenfield_(1017|5600)-[0-9]+");
     private static final String REVEAL = "randaoReveal";
 
     /** A proposer has voted at the height before, unless it has just missed a few blocks. */
@@ -51,7 +53,7 @@ record Greenfield() implements Network {
 
     @Override
     public boolean hasChainId(String chainId) {
-        return chainId.matches("greenfield_(1017|5600)-[0-9]+");
+        return CHAIN_IDS.matcher(chainId).matches();
     }
 
     @Override
