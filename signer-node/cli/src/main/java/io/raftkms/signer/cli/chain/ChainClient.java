@@ -30,6 +30,8 @@ public final class ChainClient {
 
     private final MemberConnection connection;
     private final boolean dryRun;
+    /** Null until it is read, and after each change. A change that is derived from an outdated definition is refused. */
+    private DefinitionsReport read;
 
     /** @param dryRun whether changes are only checked */
     public ChainClient(MemberConnection connection, boolean dryRun) {
@@ -41,9 +43,14 @@ public final class ChainClient {
         return connection;
     }
 
-    /** All definitions that the member has accepted, including the removed ones. */
+    /** All definitions that the member has accepted, including the removed ones. They are read again only after a change. */
     public DefinitionsReport definitions() {
-        return connection.get(AdminRoute.DEFINITIONS);
+        return read == null ? readAgain() : read;
+    }
+
+    private DefinitionsReport readAgain() {
+        read = connection.get(AdminRoute.DEFINITIONS);
+        return read;
     }
 
     /** The definition of a chain, which may be removed. Fails if the cluster has never defined the chain. */
@@ -83,6 +90,7 @@ public final class ChainClient {
      */
     public void defineAll(List<Change> changes) {
         if (!dryRun) {
+            read = null;
             inCalls(changes).forEach(call -> connection.call(AdminRoute.DEFINE_CHAINS, new DefineChainsRequest(call)));
         }
     }
@@ -128,7 +136,7 @@ public final class ChainClient {
                 AdminRoute.FIRST_UPGRADE, new UpgradeRequest(), file -> "raftkms cluster finalize-upgrade -c " + file);
         long deadline = System.nanoTime() + UPGRADE_WAIT.toNanos();
         // A follower applies the upgrade after the leader.
-        while (definitions().upgradeDue() && System.nanoTime() - deadline < 0) {
+        while (readAgain().upgradeDue() && System.nanoTime() - deadline < 0) {
             try {
                 TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
             } catch (InterruptedException e) {
@@ -139,6 +147,9 @@ public final class ChainClient {
     }
 
     private boolean send(ChainDefinition expected, ChainDefinition wanted, boolean onlyCheck) {
+        if (!onlyCheck) {
+            read = null;
+        }
         return connection
                 .call(AdminRoute.DEFINE_CHAIN, new DefineChainRequest(expected, wanted, onlyCheck))
                 .changed();
