@@ -150,6 +150,11 @@ public interface Network {
         return false;
     }
 
+    /** False if no validator of this network can have such a key. */
+    default boolean admits(ConsensusPublicKey key) {
+        return true;
+    }
+
     /** Whether only nodes of this network send such a message, whichever network has {@link #decode decoded} it. */
     default boolean isShownBy(PrivvalRequest message) {
         return false;

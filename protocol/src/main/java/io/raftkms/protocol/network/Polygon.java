@@ -70,6 +70,11 @@ record Polygon() implements Network {
     }
 
     @Override
+    public boolean admits(ConsensusPublicKey key) {
+        return isShownBy(key);
+    }
+
+    @Override
     public PrivvalRequest decode(byte[] body) throws UndecodableMessageException {
         PrivvalRequest request = RequestCodec.decode(body);
         if (request instanceof SignProposal sign) {

@@ -16,7 +16,6 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import java.io.PrintWriter;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -121,7 +120,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             present = withoutNodes(wanted);
         }
         if (enrols && !dryRun()) {
-            KeyHolders.require(connection, wanted.key(), Objects.requireNonNullElse(wanted.threshold(), 1), this::say);
+            KeyHolders.require(connection, wanted, this::say);
         }
         ChainRemoval.Removed removed = remove(cluster, old, oldKey);
         if (!dryRun()) {

@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
@@ -34,7 +35,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -167,7 +167,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 // A relay with its own list of chains needs no node in the definition.
                 say("warning: the definition of " + id + " names no validator node; add one with `raftkms chain set`");
             }
-            KeyHolders.require(connection, key, Objects.requireNonNullElse(defined.threshold(), 1), this::say);
+            KeyHolders.require(connection, defined, this::say);
         }
         LedgerReport.Mark mark;
         if (!stateFiles.isEmpty()) {
@@ -226,7 +226,11 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 && StateImport.position(files).compareTo(enrolled.get().mark().position()) <= 0) {
             boolean waits = chainWaits.given() && enrolled.get().unconfirmed() != null && !dryRun();
             return waits
-                    ? importing.finishWaiting(enrolled.get())
+                    ? unlessSignedAbove(
+                            StateImport.position(files),
+                            () -> importing.finishWaiting(enrolled.get()),
+                            () -> KeyHolders.find(connection.ledger().keys(), key)
+                                    .map(KeyReport::mark))
                     : enrolled.get().mark();
         }
         if (!chainWaits.given()) {
@@ -243,6 +247,26 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         imported.description().ifPresent(this::say);
         Optional.ofNullable(imported.report().note()).ifPresent(note -> say("note: " + note));
         return imported.report().mark();
+    }
+
+    /**
+     * A chain that has gone on with this key's votes no longer waits, and the take-over is done. The mark is read after the
+     * refusal, because a node that has just started votes while the command runs.
+     */
+    static LedgerReport.Mark unlessSignedAbove(
+            HeightRoundStep file, Supplier<LedgerReport.Mark> finish, Supplier<Optional<LedgerReport.Mark>> present) {
+        try {
+            return finish.get();
+        } catch (CommandException refused) {
+            if (refused.failures().get(0).code() != MessageCode.CHAIN_NOT_WAITING) {
+                throw refused;
+            }
+            // A mark at the end of a height comes from a raise, not from a signature.
+            return present.get()
+                    .filter(mark -> mark.position().compareTo(file) > 0
+                            && !mark.position().equals(HeightRoundStep.endOf(mark.height())))
+                    .orElseThrow(() -> refused);
+        }
     }
 
     /** Everything that can refuse comes before the question, so that nobody stops a signer in vain. */

@@ -3,8 +3,10 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
@@ -27,10 +29,11 @@ final class KeyHolders {
     /**
      * A member that does not answer only gets a warning.
      *
-     * @param needed how many members sign together
      * @throws CommandException {@code TAKE_OVER_REFUSED} if a member that answers cannot use the key, or no link could work
      */
-    static void require(MemberConnection connection, KeyId key, int needed, Consumer<String> say) {
+    static void require(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
+        KeyId key = chain.key();
+        int needed = Objects.requireNonNullElse(chain.threshold(), 1);
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         List<ClusterReport.Member> members = withKeys(connection, key);
         while (!lacking(members, key).isEmpty() && System.nanoTime() - deadline < 0) {
@@ -39,6 +42,7 @@ final class KeyHolders {
         }
         List<String> lacking = lacking(members, key);
         if (!lacking.isEmpty()) {
+            requireNewEnough(members, chain);
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
                     "the key of " + key.chainId() + " is missing or unusable on " + String.join(", ", lacking),
@@ -59,6 +63,22 @@ final class KeyHolders {
         }
         silent.forEach(name -> say.accept("warning: member " + name + " does not answer, and may lack the key"));
         requireLinks(members, key.chainId(), say);
+    }
+
+    /** An older member rejects a definition with a network that it does not know, so a push would not help it. */
+    static void requireNewEnough(List<ClusterReport.Member> members, ChainDefinition chain) {
+        Network network = chain.namedNetwork().orElseGet(Network::stock);
+        List<String> older = members.stream()
+                .filter(member ->
+                        member.facts() != null && member.facts().chains().tooOldFor(network))
+                .map(ClusterReport.Member::name)
+                .toList();
+        if (!older.isEmpty()) {
+            throw new CommandException(
+                    MessageCode.TAKE_OVER_REFUSED,
+                    "the release on " + String.join(", ", older) + " does not know " + network.setting(),
+                    "Upgrade raftkms there (docs/getting-started.md#upgrade), then run the same command again.");
+        }
     }
 
     /** One member that can dial the node is enough, but a node admits only one noise identity. */

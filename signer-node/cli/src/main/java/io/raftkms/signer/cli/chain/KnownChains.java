@@ -4,6 +4,7 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.signer.cli.connection.MemberConnection;
+import io.raftkms.signer.cli.home.NetworkChoice;
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.ValidatorSettings;
@@ -242,6 +243,10 @@ final class KnownChains {
     /** What is allowed in this definition, but will keep the chain from working as the operator expects. */
     List<String> warnings(ChainDefinition chain) {
         List<String> warnings = new ArrayList<>();
+        chain.namedNetwork()
+                .flatMap(named ->
+                        NetworkChoice.doubt(named, chain.id(), chain.key().publicKey()))
+                .ifPresent(warnings::add);
         for (RelayNode node : chain.relays()) {
             if (definitions.relay(node.relay()).map(RelayDefinition::removed).orElse(true)) {
                 warnings.add("The cluster has not admitted a relay " + node.relay() + ". " + howToAdmit(node.relay()));

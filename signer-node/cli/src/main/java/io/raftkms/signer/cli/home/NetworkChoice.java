@@ -53,4 +53,16 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
         network.flatMap(Network::caveat).ifPresent(notes::add);
         return new NetworkChoice(network, List.copyOf(notes));
     }
+
+    /** A warning if the key or a known chain id speaks against the network that the operator has named. */
+    public static Optional<String> doubt(Network named, String chainId, ConsensusPublicKey key) {
+        if (!named.admits(key)) {
+            return Optional.of("The key is not a key of " + named.title() + ", so its votes are refused with "
+                    + NetworkSetting.line(named) + ".");
+        }
+        return Network.ofChainId(chainId)
+                .filter(known -> !known.equals(named))
+                .map(known -> chainId + " is the id of a chain of " + known.title() + ", which needs "
+                        + NetworkSetting.line(known) + ", not " + NetworkSetting.line(named) + ".");
+    }
 }

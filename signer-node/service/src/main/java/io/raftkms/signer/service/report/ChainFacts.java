@@ -52,6 +52,11 @@ public record ChainFacts(
                 .findFirst();
     }
 
+    /** Whether the member's release cannot serve this network. Older releases know {@code raw_bytes}. */
+    public boolean tooOldFor(Network network) {
+        return traits == null && network.needsSetting() && !network.equals(Network.ofRawBytes());
+    }
+
     /** @param enrolling the command that enrols a key */
     public static ChainFacts of(
             LedgerState ledger,

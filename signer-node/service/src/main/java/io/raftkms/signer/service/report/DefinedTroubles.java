@@ -19,7 +19,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 : new NotReady(
                         headline,
                         cause + "; its key is missing on " + String.join(", ", lacking),
-                        missingShares(lacking).orElseGet(this::push));
+                        upgrade(lacking).or(() -> missingShares(lacking)).orElseGet(this::push));
         return ChainTrouble.blocking(ChainState.PREPARED, why);
     }
 
@@ -75,6 +75,16 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 ChainState.NOT_CONFIGURED,
                 new NotReady(
                         "chain " + chain.id() + " is removed, but its key is not sealed", on(report.self(), "remove")));
+    }
+
+    /** The advice for these members, which lack the key. */
+    String supply(List<String> lacking) {
+        return upgrade(lacking).orElseGet(this::push);
+    }
+
+    /** A push does not help a member that is too old to accept the definition. */
+    private Optional<String> upgrade(List<String> lacking) {
+        return new NetworkTroubles(report, chain).upgradeOf(lacking);
     }
 
     /** The advice for members that lack the key. Only {@code chain add} reads a key from a file. */

@@ -113,7 +113,8 @@ public record FromRelay(
                 link.roundTripMs(),
                 new MemberFacts.Answers(
                         said.signedMs(), said.late(), failures, said.failedMs(), said.refused(), plain(said.reason())),
-                link.reasons().filtered(FromRelay::plain));
+                link.reasons().filtered(FromRelay::plain),
+                link.resolvedMs() == null ? null : Math.max(0, link.resolvedMs()));
     }
 
     private static String plain(String text) {

@@ -126,7 +126,7 @@ final class KeyTroubles {
             String next = own.isPresent()
                     ? "read the log of member " + leader.name() + ", and test the key there: raftkms doctor -c " + file
                     : chain.isDefined()
-                            ? defined.push()
+                            ? defined.supply(List.of(leader.name()))
                             : "add the chain and its key to the configuration of member " + leader.name()
                                     + ", then run there: raftkms reload -c " + file;
             return Optional.of(ChainTrouble.blocking(

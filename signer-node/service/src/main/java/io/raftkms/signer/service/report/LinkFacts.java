@@ -22,7 +22,8 @@ import java.util.function.Function;
  * @param roundTripMs round trip to the node, measured at the last connect; null if unknown
  * @param answers what became of the last votes and proposals; null if the member does not report it
  * @param reasons the codes of {@code lastError} and of the requests that got no signature
- * @param resolvedMs age of the last request, if it got no signature for a cause that has ended since; else null
+ * @param resolvedMs age of the last request, if it got no signature for a cause that has ended since, or before a change
+ *     of the network; else null
  */
 public record LinkFacts(
         String chainId,
@@ -110,7 +111,8 @@ public record LinkFacts(
                         failure.map(LastAnswers.Failure::at).map(millisSince).orElse(null),
                         failure.map(LastAnswers.Failure::refused).orElse(false),
                         failure.map(LastAnswers.Failure::reason).orElse(null)),
-                LinkReasons.of(link, now));
+                LinkReasons.of(link, now),
+                link.unsignedBefore().map(millisSince).orElse(null));
     }
 
     /** The same link, without failures whose cause has ended. */

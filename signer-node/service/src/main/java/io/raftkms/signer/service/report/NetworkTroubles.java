@@ -89,6 +89,20 @@ final class NetworkTroubles {
                 .toList();
     }
 
+    /** Whether there is a mismatch, in the chain's line or in a warning. */
+    boolean anyMismatch() {
+        return mismatches().findAny().isPresent();
+    }
+
+    /** The advice for those of these members that are too old for the chain's network; empty if none is. */
+    Optional<String> upgradeOf(List<String> names) {
+        return need.map(one -> tooOld(one).stream()
+                        .filter(member -> names.contains(member.name()))
+                        .toList())
+                .filter(older -> !older.isEmpty())
+                .map(NetworkTroubles::upgrade);
+    }
+
     /** The member or relay that serves the node, if its release is older than the support for forks. */
     Optional<String> olderHolder() {
         return chain.links().stream()
@@ -194,10 +208,25 @@ final class NetworkTroubles {
                 + ConfigurationPaths.of(report, lacking.get(0).name());
     }
 
-    /** Older members know {@code raw_bytes}, and do not report whether they have it. */
+    /** An older member rejects a definition with the setting, so it has neither the key nor a link. */
+    private List<Member> tooOld(Need need) {
+        return report.answering().stream()
+                .filter(member -> has(member)
+                        || (chain.isDefined()
+                                && !chain.isRemoved()
+                                && !member.witness()
+                                && !member.role().equals("listener")))
+                .filter(member -> member.facts().chains().tooOldFor(need.network()))
+                .toList();
+    }
+
+    private static String upgrade(List<Member> older) {
+        return "upgrade " + names(older) + " (docs/getting-started.md#upgrade)";
+    }
+
     private Optional<Mismatch> olderMembers(Need need) {
-        List<Member> older = members.stream().filter(NetworkTroubles::isOlder).toList();
-        if (older.isEmpty() || !need.network().needsSetting() || need.network().equals(Network.ofRawBytes())) {
+        List<Member> older = tooOld(need);
+        if (older.isEmpty()) {
             return Optional.empty();
         }
         String headline = "chain " + chain.id() + " needs a newer raftkms on " + names(older);
@@ -205,7 +234,7 @@ final class NetworkTroubles {
                 new NotReady(
                         headline,
                         headline + ": the release there does not know " + NetworkSetting.line(need.network()),
-                        "upgrade " + names(older) + " (docs/getting-started.md#upgrade)"),
+                        upgrade(older)),
                 isActive(older)));
     }
 

@@ -4,6 +4,7 @@ import io.raftkms.consensus.tls.RelayIdentity;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.report.ChainEvidence.HeldKey;
 import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.reason.ReasonCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -88,7 +89,7 @@ final class StatusWarnings {
             boolean holds = chain.held().stream().anyMatch(own -> own.member().equals(name));
             if (lacks && chain.isDefined() && !holds) {
                 warnings.add("member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key: "
-                        + new DefinedTroubles(report, chain).push());
+                        + new DefinedTroubles(report, chain).supply(List.of(name)));
             } else if (lacks) {
                 warnings.add(
                         "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
@@ -127,7 +128,8 @@ final class StatusWarnings {
         DefinedTroubles defined = new DefinedTroubles(report, chain);
         defined.differentIdentities().ifPresent(warnings::add);
         defined.lacksNextKey().ifPresent(warnings::add);
-        warnings.addAll(new NetworkTroubles(report, chain).warnings());
+        NetworkTroubles networks = new NetworkTroubles(report, chain);
+        warnings.addAll(networks.warnings());
         boolean secondKey = !chain.inUse().isEmpty()
                 && chain.notEnrolled().stream()
                         .anyMatch(own -> chain.inUse().stream()
@@ -155,7 +157,12 @@ final class StatusWarnings {
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 unsigned("proposal", link.link().reasons().proposal(), link, requests);
-                unsigned("request for raw bytes", link.link().reasons().rawBytes(), link, requests);
+                UnsignedRequests rawBytes = link.link().reasons().rawBytes();
+                // A mismatch names the right network, while the advice for this refusal can only guess it.
+                if (rawBytes != null
+                        && !(rawBytes.reasonCode() == ReasonCode.RAW_BYTES_OFF && networks.anyMismatch())) {
+                    unsigned("request for raw bytes", rawBytes, link, requests);
+                }
             }
         }
     }

@@ -9,13 +9,21 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.chain.ChainObservation;
 import io.raftkms.signer.service.chain.ChainObservation.KeyObservation;
+import io.raftkms.signer.signing.link.LastAnswers;
+import io.raftkms.signer.signing.link.LinkMode;
 import io.raftkms.signer.signing.link.LinkReasons;
+import io.raftkms.signer.signing.link.LinkSettings.LinkId;
+import io.raftkms.signer.signing.link.LinkState;
+import io.raftkms.signer.signing.link.LinkStatus;
 import io.raftkms.signer.signing.link.UnsignedRequests;
+import io.raftkms.signer.signing.link.ValidatorAddress;
 import io.raftkms.signer.signing.reason.ReasonCode;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -32,6 +40,8 @@ class NetworkStatusTest {
     private String keyState = "enrolled";
     private final Map<String, String> settings = new HashMap<>();
     private final Set<String> older = new HashSet<>();
+    private final Set<String> withoutChain = new HashSet<>();
+    private boolean enrolled = true;
     private final Map<String, LinkFacts> links = new HashMap<>();
     private List<RelayReport> relays = List.of();
     private List<ChainObservation> observed = List.of();
@@ -166,6 +176,75 @@ class NetworkStatusTest {
     }
 
     @Test
+    void olderMemberThatRejectsTheDefinitionNeedsAnUpgradeAndNoPush() {
+        defined = true;
+        settings.put("a", "berachain");
+        withoutChain.add("b");
+        older.add("b");
+        assertThat(line().signs()).isTrue();
+        assertThat(report().verdict().warnings())
+                .anyMatch(warning -> warning.startsWith("member b cannot sign for chain chain-1"))
+                .allMatch(warning -> warning.contains("upgrade member b") && !warning.contains("chain push"));
+
+        enrolled = false;
+        assertThat(line().chainState()).isEqualTo(ChainState.PREPARED);
+        assertThat(line().next()).startsWith("upgrade member b");
+
+        settings.put("a", "celestia");
+        assertThat(line().next()).startsWith("raftkms chain push");
+    }
+
+    @Test
+    void refusedRawBytesAdviseCelestiaOnlyIfNothingShowsTheNetwork() {
+        defined = true;
+        UnsignedRequests refused = new UnsignedRequests(
+                ReasonCode.RAW_BYTES_OFF.word(), "no", "raw_bytes", true, 1, 5_000, null, null, false, null);
+
+        links.put("a", linkWith("admitted", 500L, new LinkReasons(null, null, null, refused, "greenfield"), null));
+        assertThat(line().next()).endsWith("--network greenfield");
+        assertThat(report().verdict().warnings()).isEmpty();
+
+        links.put("a", linkWith("admitted", 500L, new LinkReasons(null, null, null, refused, null), null));
+        assertThat(report().verdict().warnings()).singleElement().asString().endsWith("--network celestia");
+    }
+
+    @Test
+    void haltAfterAChangeOfTheNetworkAdvisesARestartOrTheRightNetwork() {
+        defined = true;
+        observe(9L, 0, false, 0);
+        set("berachain");
+        links.put("a", linkWith("admitted", null, LinkReasons.NONE, 20_000L));
+        assertThat(line().chainState()).isEqualTo(ChainState.HALTED);
+        assertThat(line().next()).isEqualTo("restart the node");
+
+        set("greenfield");
+        links.put("a", linkWith("admitted", null, new LinkReasons(null, null, null, null, "berachain"), 20_000L));
+        assertThat(line().next()).contains("restart the node").endsWith("--network berachain");
+    }
+
+    @Test
+    void relayPassesOnARefusalFromBeforeAChangeOfTheNetwork() {
+        LinkStatus link = new LinkStatus(
+                new LinkId(chain, "node"),
+                new ValidatorAddress.Tcp(Optional.empty(), "127.0.0.1", 26658),
+                LinkMode.ALL,
+                LinkState.ADMITTED,
+                Instant.EPOCH,
+                Optional.empty(),
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                LastAnswers.NONE,
+                Optional.of(Instant.EPOCH));
+        FromRelay said = new FromRelay("0.1.0", LinkFacts.of(List.of(link), Instant.ofEpochSecond(20)), List.of());
+
+        assertThat(FromRelay.read(AdminJson.bytes(said), List.of(chain)).links())
+                .extracting(LinkFacts::resolvedMs)
+                .containsExactly(20_000L);
+    }
+
+    @Test
     void olderRelayIsTheStateUnlessAnotherLinkServesTheNode() {
         set("berachain");
         relays = List.of(new RelayReport(
@@ -252,6 +331,10 @@ class NetworkStatusTest {
         UnsignedRequests last = refusal == null
                 ? null
                 : new UnsignedRequests(refusal.word(), "no", "vote", true, 1, 5_000, "9/0/prevote", null, false, null);
+        return linkWith(state, signedMs, new LinkReasons(null, last, null, null, shown), null);
+    }
+
+    private LinkFacts linkWith(String state, Long signedMs, LinkReasons reasons, Long resolvedMs) {
         return new LinkFacts(
                 chain,
                 "tcp://10.0.0.5:26658",
@@ -262,7 +345,8 @@ class NetworkStatusTest {
                 null,
                 null,
                 new MemberFacts.Answers(signedMs, 0, 0, null, false, null),
-                new LinkReasons(null, last, null, null, shown));
+                reasons,
+                resolvedMs);
     }
 
     private ChainStatus line() {
@@ -275,17 +359,19 @@ class NetworkStatusTest {
                 chain, "ed25519", publicKey, address().hex(), "new chain", mark, 3, keyState, null, null, null, null);
         List<ClusterReport.Member> members =
                 Stream.of("a", "b").map(this::member).toList();
-        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, List.of(key), List.of());
+        List<KeyReport> keys = enrolled ? List.of(key) : List.of();
+        return new ClusterReport(true, null, null, "cluster-1", "a", "a", 3, 57, 57, members, keys, List.of());
     }
 
     private ClusterReport.Member member(String name) {
         boolean leads = name.equals("a");
+        boolean has = !withoutChain.contains(name);
         ChainFacts chains = new ChainFacts(
                 finalized,
                 observed,
                 List.of(),
                 List.of(),
-                defined
+                defined && has
                         ? List.of(new DefinedChain(
                                 chain, false, null, null, address().hex(), null))
                         : List.of(),
@@ -293,8 +379,8 @@ class NetworkStatusTest {
         LinkFacts usual = leads ? link("admitted", 500L, null, null) : link("parked", null, null, null);
         MemberFacts facts = new MemberFacts(
                 "0.1.0",
-                List.of(links.getOrDefault(name, usual)),
-                List.of(new MemberFacts.Key(chain, publicKey, true)),
+                has ? List.of(links.getOrDefault(name, usual)) : List.of(),
+                has ? List.of(new MemberFacts.Key(chain, publicKey, true)) : List.of(),
                 null,
                 null,
                 null,

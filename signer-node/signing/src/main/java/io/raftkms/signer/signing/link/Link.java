@@ -87,6 +87,7 @@ final class Link implements ConnectionOwner {
     private Optional<Duration> roundTrip = Optional.empty();
     private Optional<Reason> lastError = Optional.empty();
     private LastAnswers answers = LastAnswers.NONE;
+    private Optional<Instant> unsignedBefore = Optional.empty();
 
     private RequestHandler current;
     private Future<?> nextDial;
@@ -114,6 +115,27 @@ final class Link implements ConnectionOwner {
         this.report = new LinkReport(settings);
         this.since = clock.instant();
         publish();
+    }
+
+    /**
+     * Keeps what the link that this one replaces knew of an unsigned request, if the network was changed. The node does not
+     * repeat a refused request, so on a halted chain nothing else would show it. Must be called before {@link #start}.
+     */
+    void succeed(Link ended) {
+        LinkStatus before = ended.status();
+        if (ended.settings.network().equals(settings.network())
+                || !before.address().equals(settings.address())) {
+            return;
+        }
+        unsignedBefore = before.answers().last().map(LastAnswers.Failure::at).or(before::unsignedBefore);
+        if (unsignedBefore.isPresent()) {
+            lastAsked = before.lastAsked();
+            // Votes in upstream's form rule a fork out, but do not show which network is the right one.
+            answers = answers.showing(before.answers()
+                    .network()
+                    .filter(shown -> shown.needsSetting() && !shown.equals(settings.network())));
+            publish();
+        }
     }
 
     void start() {
@@ -225,6 +247,9 @@ final class Link implements ConnectionOwner {
             Optional<Reason> why,
             Duration took) {
         answers = answers.withAnswer(settings.id(), request, outcome, why, took, clock.instant());
+        if (answers.signed().isPresent() || answers.last().isPresent()) {
+            unsignedBefore = Optional.empty();
+        }
         publish();
         member.events().forEach(events -> events.answered(settings.id(), request, outcome, why, took));
         if (connection == current && makesWay.isPresent() && DecisionLog.isPrecommit(request)) {
@@ -374,7 +399,8 @@ final class Link implements ConnectionOwner {
                 lastAsked,
                 roundTrip,
                 lastError,
-                answers);
+                answers,
+                unsignedBefore);
     }
 
     private boolean mayDial() {

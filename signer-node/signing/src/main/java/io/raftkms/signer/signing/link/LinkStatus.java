@@ -19,6 +19,7 @@ import java.util.Optional;
  *     does not provide it
  * @param error why the last connection or dial attempt ended; empty once the node is connected again
  * @param answers what became of the last votes and proposals
+ * @param unsignedBefore when the node's last request got no signature, if that was before a change of the network
  */
 public record LinkStatus(
         LinkId id,
@@ -31,7 +32,24 @@ public record LinkStatus(
         Optional<HeightRoundStep> lastAsked,
         Optional<Duration> roundTrip,
         Optional<Reason> error,
-        LastAnswers answers) {
+        LastAnswers answers,
+        Optional<Instant> unsignedBefore) {
+    /** For a link whose network has not changed. */
+    public LinkStatus(
+            LinkId id,
+            ValidatorAddress address,
+            LinkMode mode,
+            LinkState state,
+            Instant since,
+            Optional<NodeId> peer,
+            long requests,
+            Optional<HeightRoundStep> lastAsked,
+            Optional<Duration> roundTrip,
+            Optional<Reason> error,
+            LastAnswers answers) {
+        this(id, address, mode, state, since, peer, requests, lastAsked, roundTrip, error, answers, Optional.empty());
+    }
+
     /** The sentence of {@link #error}. */
     public Optional<String> lastError() {
         return error.map(Reason::sentence);

@@ -12,6 +12,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,9 @@ public final class ValidatorLinks implements AutoCloseable {
     private final SecureRandom random;
     private final Transport transport;
     private volatile Map<LinkId, Link> links = Map.of();
+    /** The links that were ended since the last {@link #begin}, which may replace them. */
+    private final Map<LinkId, Link> ended = new HashMap<>();
+
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /**
@@ -107,6 +111,7 @@ public final class ValidatorLinks implements AutoCloseable {
             Link link = left.remove(id);
             if (link != null) {
                 ending.add(link.stop());
+                ended.put(id, link);
             }
         }
         links = Collections.unmodifiableMap(left);
@@ -119,6 +124,7 @@ public final class ValidatorLinks implements AutoCloseable {
         }
         Map<LinkId, Link> before = links;
         links = with(validators);
+        ended.clear();
         links.forEach((id, link) -> {
             if (!before.containsKey(id)) {
                 link.start();
@@ -138,6 +144,7 @@ public final class ValidatorLinks implements AutoCloseable {
         for (LinkSettings validator : validators) {
             Dialer dialer = new Dialer(validator, collaborators, transport, resolver, random);
             Link link = new Link(validator, loops.next(), dialer, collaborators, random);
+            Optional.ofNullable(ended.get(validator.id())).ifPresent(link::succeed);
             if (all.putIfAbsent(validator.id(), link) != null) {
                 throw new IllegalArgumentException("two links " + validator.id());
             }

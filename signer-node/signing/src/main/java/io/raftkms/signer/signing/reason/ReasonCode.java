@@ -310,7 +310,8 @@ public enum ReasonCode {
             return setNetwork(s);
         }
         return "if " + s.chainId() + " is a " + Network.ofRawBytes().title() + " chain, "
-                + s.inChainTable("raw_bytes = true", "--raw-bytes");
+                + s.inChainTable(
+                        "raw_bytes = true", "--network " + Network.ofRawBytes().name());
     }
 
     private static String belowMark(Situation s) {

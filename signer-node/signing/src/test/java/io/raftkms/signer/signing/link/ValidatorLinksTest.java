@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.FreePorts;
+import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.Delimited;
+import io.raftkms.protocol.privval.PrivvalReply;
 import io.raftkms.protocol.privval.PrivvalRequest;
 import io.raftkms.protocol.privval.RequestCodec;
 import io.raftkms.protocol.secretconnection.NodeId;
@@ -31,6 +33,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -84,6 +87,37 @@ class ValidatorLinksTest {
         assertSigned(unix.signVote(Requests.prevote(2)));
         unix.restart();
         assertSigned(unix.signVote(Requests.prevote(3)));
+    }
+
+    @Test
+    void refusalOutlastsChangesOfTheNetworkUntilAVoteIsSigned() throws Exception {
+        Network berachain = Network.named("berachain").orElseThrow();
+        SimulatedValidator node = fixture.node(AcceptGeneration.REARMING);
+        LinkSettings link = fixture.link("node", LinkFixture.address(node.address(), Optional.empty()), LinkMode.ALL);
+        ValidatorLinks links = fixture.member(Transport.available(), fixture.signatures, List.of(link));
+        node.start();
+        assertThat(node.ask(berachain.node().asks(Requests.request(Requests.prevote(5)))))
+                .isInstanceOf(PrivvalReply.Error.class);
+
+        LinkStatus stillWrong = changeNetwork(links, link, Network.ofRawBytes());
+        assertThat(stillWrong.unsignedBefore()).isPresent();
+        assertThat(stillWrong.answers().last()).isEmpty();
+        assertThat(stillWrong.answers().network()).contains(berachain);
+
+        LinkStatus right = changeNetwork(links, link, berachain);
+        assertThat(right.unsignedBefore()).isEqualTo(stillWrong.unsignedBefore());
+        assertThat(right.answers().network()).isEmpty();
+
+        changeNetwork(links, link, Network.stock());
+        await().until(() -> node.signVote(Requests.prevote(6)) instanceof SigningOutcome.Signed);
+        await().until(() -> links.status().get(0).unsignedBefore().isEmpty());
+    }
+
+    private static LinkStatus changeNetwork(ValidatorLinks links, LinkSettings link, Network network) {
+        links.end(Set.of(link.id())).join();
+        links.begin(List.of(new LinkSettings(
+                link.name(), link.address(), link.chainId(), link.maxHeight(), link.identity(), link.mode(), network)));
+        return links.status().get(0);
     }
 
     @Test

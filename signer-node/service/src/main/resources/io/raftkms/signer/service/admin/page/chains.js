@@ -85,7 +85,8 @@ function explanation(chain) {
     ? `Rotation pending: the cluster switches to key ${chain.next_key} when the chain does.`
     : '';
   const trouble = chain.signs || chain.state === 'no_leader' ? '' : `${chain.cause}\nTo do: ${chain.next}`;
-  return [...addresses(chain), rotation, trouble].filter(Boolean).join('\n');
+  const labelled = addresses(chain).map(address => `Validator address: ${address}`);
+  return [...labelled, rotation, trouble].filter(Boolean).join('\n');
 }
 
 /**

@@ -11,7 +11,7 @@ export function showWarnings(status) {
   // A member that is silent for a drill needs no help; the verdict warns of the drill.
   const silent = status.members.flatMap(member => member.facts?.place?.drill?.members ?? []);
   const warnings = [
-    ...status.verdict.warnings.map(what => ({ what: `${what}.`, help: '' })),
+    ...status.verdict.warnings.map(what => ({ what: sentence(what), help: '' })),
     ...status.members.filter(member => member.reachable || !silent.includes(member.name)).flatMap(ofMember),
     ...status.keys.filter(key => key.paused_from !== null && key.paused_from > key.mark.height + 1).map(ofComingPause),
   ];
@@ -20,6 +20,15 @@ export function showWarnings(status) {
     warnings.map(warning => [{ text: warning.what, shade: 'bad' }, warning.help]),
   );
   find('#warnings').hidden = warnings.length === 0;
+}
+
+/**
+ * Adds a period, unless the text ends with a command, which could then not be pasted.
+ *
+ * @param {string} text
+ */
+function sentence(text) {
+  return /: raftkms [^;]*$/.test(text) ? text : `${text}.`;
 }
 
 /**
@@ -61,10 +70,10 @@ function ofMember(member) {
     warnings.push({ what: `${on}: ${drift}.`, help: 'Correct its raftkms.toml; it counts from the next start on.' });
   }
   for (const line of facts.commits ?? []) {
-    warnings.push({ what: `${line}.`, help: '' });
+    warnings.push({ what: sentence(line), help: '' });
   }
-  for (const sentence of facts.warnings ?? []) {
-    warnings.push({ what: `${on}: ${sentence}.`, help: '' });
+  for (const warning of facts.warnings ?? []) {
+    warnings.push({ what: sentence(`${on}: ${warning}`), help: '' });
   }
   return warnings;
 }
