@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
  */
 record Celestia() implements Network {
     private static final Pattern CHAIN_IDS = Pattern.compile("celestia|(mocha|arabica)-[0-9]+");
+
     @Override
     public String name() {
         return "celestia";

@@ -1,9 +1,9 @@
 package io.raftkms.signer.cli;
 
-import io.raftkms.signer.service.report.ClusterReport;
-import io.raftkms.signer.service.report.MembersReport;
 import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.FailureReport;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MembersReport;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

@@ -34,12 +34,15 @@ class KeyTypeMembersTest {
     @ParameterizedTest
     @EnumSource(names = "ED25519", mode = EnumSource.Mode.EXCLUDE)
     void signForANodeBeforeAndAfterARestartOfTheWholeCluster(KeyType type) throws Exception {
-        Network network = type == KeyType.SECP256K1_ETH_UNCOMPRESSED ? Network.named("polygon").orElseThrow() : Network.stock();
+        Network network = type == KeyType.SECP256K1_ETH_UNCOMPRESSED
+                ? Network.named("polygon").orElseThrow()
+                : Network.stock();
         try (TestValidators validators = new TestValidators(directory, 1, network);
                 TestMembers members = new TestMembers(directory, 3, validators.addresses(), type)) {
             for (String name : members.names()) {
                 Path file = members.configuration(name).file();
-                Files.writeString(file, Files.readString(file).replace("[[chain]]\n", "[[chain]]\n" + network.setting() + "\n"));
+                Files.writeString(
+                        file, Files.readString(file).replace("[[chain]]\n", "[[chain]]\n" + network.setting() + "\n"));
             }
             members.start(members.names());
             members.enrol();

@@ -39,7 +39,8 @@ final class TestValidators implements AutoCloseable {
         file = new ObservationFile(observations);
         for (int i = 0; i < count; i++) {
             InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            NodeSettings settings = NodeSettings.defaults("node" + i, any, TestMembers.CHAIN).withNetwork(network);
+            NodeSettings settings =
+                    NodeSettings.defaults("node" + i, any, TestMembers.CHAIN).withNetwork(network);
             SimulatedValidator node = new SimulatedValidator(settings, file, new SecureRandom(), Clock.systemUTC());
             node.listen(Duration.ZERO);
             node.close();
