@@ -231,7 +231,7 @@ public enum MessageCode {
             "Key in a device not usable",
             "The device or service that has the key does not answer or refuses, or it has another key than configured.",
             "Do what the message says; docs/keys.md has a section for each device. With public_key in the key's table,"
-                    + " even the first start works while the device is away."),
+                    + " even the first start works while the device is unreachable."),
     KEYS_APART(
             1211,
             ExitCode.KEY,

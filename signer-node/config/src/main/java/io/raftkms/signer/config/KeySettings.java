@@ -125,7 +125,7 @@ public sealed interface KeySettings {
                 ValueTypes.matching(PUBLIC_KEY_FORM, "(\\w{1,40}:)?[0-9A-Fa-f]{2,4000}")
                         .then(PUBLIC_KEY_FORM, KeyUse::publicKey, ConsensusPublicKey::hex),
                 "what is there at the start",
-                "The key that the device must have. With it, even the first start works while the device is away.");
+                "The key that the device must have. With it, even the first start works while the device is unreachable.");
         static final Key<KeyType> ALGORITHM = algorithm(
                 type -> type == KeyType.ED25519 || type.onSecp256k1(),
                 "The [type of the key](keys.md#key-types). A device knows only the curve, which three types share.");
