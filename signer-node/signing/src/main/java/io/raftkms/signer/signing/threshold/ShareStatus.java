@@ -29,8 +29,23 @@ public final class ShareStatus {
      * @param publicKey lower-case hex
      * @param index of this member's share; 0 if it has none
      * @param fitting names of the members that answer and sign with this one, itself included
+     * @param unfinished whether this member still has shares of more than one generation
+     * @param formerHolders names of removed members whose shares still fit one of this member's
      */
-    public record ShareFacts(String publicKey, int threshold, int index, long generation, List<String> fitting) {}
+    public record ShareFacts(
+            String publicKey,
+            int threshold,
+            int index,
+            long generation,
+            List<String> fitting,
+            boolean unfinished,
+            List<String> formerHolders) {
+
+        /** An older member reports no former holders. */
+        public ShareFacts {
+            formerHolders = formerHolders == null ? List.of() : List.copyOf(formerHolders);
+        }
+    }
 
     private final ClusterMember member;
     private final OwnKeys keys;
@@ -63,9 +78,12 @@ public final class ShareStatus {
                         file.threshold(),
                         circle.own().index(),
                         circle.own().generation(),
-                        answering.apply(circle)))
+                        answering.apply(circle),
+                        file.shares().size() > 1,
+                        List.of()))
                 .max(Comparator.comparing(one -> one.fitting.size()))
-                .orElseGet(() -> new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of()));
+                .orElseGet(() ->
+                        new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of(), false, List.of()));
     }
 
     static String noShare(MemberId self, ShareKeyFile file) {
