@@ -62,5 +62,37 @@ enum Safeguard {
      * A member forms only when all others report the same count, asked after its own count became durable.
      * FormationStep.
      */
-    COUNT_CONFIRMED
+    COUNT_CONFIRMED,
+
+    // Resharing.
+    /** A dealer gives parts only for the whole plan that it has prepared. */
+    WHOLE_PLAN_COMPARED,
+    /** A member stores a generation only if its number is above the member's newest. */
+    NUMBER_RISES,
+    /** A newcomer keeps the shares that it has, like every other receiver. */
+    NEWCOMER_STORES_BESIDE,
+    /** A clean-up notes the member's own shares before it asks the others. */
+    NOTED_BEFORE_ASKING,
+    /** A clean-up deletes nothing if the member's own shares have changed since. */
+    OWN_SHARES_UNCHANGED,
+    /** Settling needs one member more than the threshold. */
+    SPARE_COUNTED,
+    /** Settling uses the threshold of the new generation. */
+    THRESHOLD_OF_GENERATION,
+    /** Settling counts only shares that fit, not equal numbers. */
+    ONLY_FITTING_COUNTED,
+    /** Settling counts only members that have no newer generation. */
+    ONLY_NEWEST_COUNTED,
+    /** A member drops the generations of failed attempts. */
+    FAILED_ATTEMPTS_DROPPED,
+    /** Dropping a generation needs an answer from each of its receivers. */
+    EVERY_RECEIVER_ANSWERS,
+    /** A member does not drop its newest generation. */
+    OWN_NEWEST_KEPT,
+    /** A member does not drop its oldest generation. */
+    OWN_OLDEST_KEPT,
+    /** A member does not drop another receiver's newest generation. */
+    OTHERS_NEWEST_KEPT,
+    /** A member does not drop another receiver's oldest generation. */
+    OTHERS_OLDEST_KEPT
 }
