@@ -289,8 +289,10 @@ public enum MessageCode {
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
-            "Without this member, fewer members would have a share than a signature needs.",
-            "First give another member a share: `raftkms cluster shares repair NAME`."),
+            "Without this member, fewer members would have a share than a signature needs, or exactly as many, so that"
+                    + " no member could fail.",
+            "First give another member a share: `raftkms cluster shares repair NAME`. To go on without a spare share,"
+                    + " add `--allow-no-spare`."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
@@ -298,6 +300,21 @@ public enum MessageCode {
             "A member with a share does not sign twice at one position, even if the leader has lowered the mark.",
             "Only if you lowered it yourself, run `raftkms cluster shares accept-lowering` on every member. Otherwise stop"
                     + " all members: somebody controls the leader."),
+    THRESHOLD_WRONG(
+            1226,
+            ExitCode.KEY,
+            "Wrong threshold",
+            "A shard of Horcrux does not contain its threshold. The given number contradicts Horcrux' config.yaml, or"
+                    + " the members' public shares do not confirm it.",
+            "Keep Horcrux running, and correct the threshold: docs/horcrux.md."),
+    SECOND_SHARE_FILE(
+            1229,
+            ExitCode.KEY,
+            "Two share files of one key",
+            "A member signs with one share of a key on all chains, and refreshes only that share. A second file would"
+                    + " keep an old share. The member still starts, with the first file.",
+            "Name all chains of the key in one `[[providers.threshold]]`, move the other file away, and reload. Shred"
+                    + " that file when the status shows that the shares fit."),
     // TLS between members
     TLS_MISSING(
             1301,

@@ -31,6 +31,8 @@ public final class ShareStatus {
      * @param fitting names of the members that answer and sign with this one, itself included
      * @param unfinished whether this member still has shares of more than one generation
      * @param formerHolders names of removed members whose shares still fit one of this member's
+     * @param verifiedThreshold the threshold that the members' public shares show; 0 if they do not give the key with this
+     *     member's share; null if the member has no share, or is too old to check
      */
     public record ShareFacts(
             String publicKey,
@@ -39,7 +41,19 @@ public final class ShareStatus {
             long generation,
             List<String> fitting,
             boolean unfinished,
-            List<String> formerHolders) {
+            List<String> formerHolders,
+            Integer verifiedThreshold) {
+        /** Without a verified threshold. */
+        public ShareFacts(
+                String publicKey,
+                int threshold,
+                int index,
+                long generation,
+                List<String> fitting,
+                boolean unfinished,
+                List<String> formerHolders) {
+            this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, null);
+        }
 
         /** An older member reports no former holders. */
         public ShareFacts {
@@ -51,6 +65,7 @@ public final class ShareStatus {
     private final OwnKeys keys;
     private final GivenShares given;
     private final Function<ShareKeyFile, Partners> partnersOf;
+    private final ThresholdCheck thresholds = new ThresholdCheck();
 
     ShareStatus(ClusterMember member, OwnKeys keys, GivenShares given, Function<ShareKeyFile, Partners> partnersOf) {
         this.member = member;
@@ -80,7 +95,8 @@ public final class ShareStatus {
                         circle.own().generation(),
                         answering.apply(circle),
                         file.shares().size() > 1,
-                        List.of()))
+                        List.of(),
+                        thresholds.verified(circle.own(), partners)))
                 .max(Comparator.comparing(one -> one.fitting.size()))
                 .orElseGet(() ->
                         new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of(), false, List.of()));
@@ -97,6 +113,7 @@ public final class ShareStatus {
         for (ShareKeyFile file : keys.shareFiles()) {
             Partners partners = partnersOf.apply(file);
             ShareFacts facts = facts(file);
+            thresholds.warning(file, partners).ifPresent(warnings::add);
             String key = "key " + ConsensusAddress.of(file.publicKey());
             for (MemberId other :
                     partners.others().stream().filter(partners::answers).toList()) {

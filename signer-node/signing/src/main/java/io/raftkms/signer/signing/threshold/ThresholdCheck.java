@@ -1,0 +1,123 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.Shares;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.stream.IntStream;
+
+/**
+ * Finds the true threshold of a key from the members' public shares. A shard of Horcrux does not contain its threshold, so
+ * the number in an imported share file is only a claim. Safe for several threads.
+ *
+ * <p>The true threshold is the lowest one with which the largest fitting set of shares gives the public key. The largest set
+ * counts because a lying member can invent a point that gives the key together with any one share. It cannot change the
+ * result once as many honest members as the threshold have answered.
+ */
+final class ThresholdCheck {
+    /** The result if the shares do not give the key: they are too few, or of different splits. */
+    static final int UNKNOWN = 0;
+
+    record PublicShare(int index, ByteString point) {}
+
+    private record Result(List<PublicShare> shares, int threshold) {}
+
+    /** The last result for each of this member's shares; a share that was deleted takes its entry along. */
+    private final Map<KeyShare, Result> last = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** The true threshold of this share's generation, or {@link #UNKNOWN}. */
+    int verified(KeyShare own, Partners partners) {
+        return check(own, partners).threshold();
+    }
+
+    /** Present if the public shares contradict the file. The members have dealt every generation but the first themselves. */
+    Optional<String> warning(ShareKeyFile file, Partners partners) {
+        return file.shares().stream()
+                .findFirst()
+                .filter(own -> own.generation() == 1)
+                .flatMap(own -> contradiction(file, own, check(own, partners)))
+                .map(why -> MessageCode.THRESHOLD_WRONG + " the share of key " + ConsensusAddress.of(file.publicKey())
+                        + " claims threshold " + file.threshold() + ", but " + why);
+    }
+
+    private static Optional<String> contradiction(ShareKeyFile file, KeyShare own, Result found) {
+        if (found.threshold() == UNKNOWN) {
+            long count =
+                    found.shares().stream().map(PublicShare::index).distinct().count();
+            return count < own.threshold()
+                    ? Optional.empty()
+                    : Optional.of("it does not give the key with the other members' shares. The shares are of different"
+                            + " splits, or the true threshold is above " + count + "; see docs/horcrux.md");
+        }
+        if (found.threshold() == own.threshold()) {
+            return Optional.empty();
+        }
+        return Optional.of((found.threshold() < own.threshold()
+                        ? "any " + found.threshold() + " shares are the key"
+                        : "a signature needs " + found.threshold() + " shares")
+                + ". If the cluster already signs, see docs/horcrux.md. Otherwise stop this member, run this, and start it"
+                + " again: raftkms softsign set-threshold --threshold " + found.threshold() + " "
+                + shellWord(file.path().toString()));
+    }
+
+    private static String shellWord(String text) {
+        return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    private Result check(KeyShare own, Partners partners) {
+        List<PublicShare> shares = new ArrayList<>(List.of(new PublicShare(own.index(), own.publicShare())));
+        partners.others().stream()
+                .flatMap(other -> partners.holding(other).stream())
+                .filter(held -> held.containsPublicShares(own.generation()))
+                .forEach(held ->
+                        shares.add(new PublicShare(held.getIndex(), held.getPublicSharesOrThrow(own.generation()))));
+        return last.compute(
+                own,
+                (any, known) -> known != null && known.shares().equals(shares)
+                        ? known
+                        : new Result(shares, thresholdOf(own.publicKey(), shares)));
+    }
+
+    /** @param shares of one generation; only sets that include the first one count */
+    static int thresholdOf(ConsensusPublicKey key, List<PublicShare> shares) {
+        PublicShare own = shares.get(0);
+        for (int size = shares.size(); size >= 2; size--) {
+            Map<Integer, ByteString> chosen = new HashMap<>(Map.of(own.index(), own.point()));
+            if (complete(key, chosen, shares.subList(1, shares.size()), size)) {
+                return IntStream.range(2, size)
+                        .filter(threshold -> Shares.fit(key, threshold, chosen))
+                        .findFirst()
+                        .orElse(size);
+            }
+        }
+        return UNKNOWN;
+    }
+
+    /** Adds to the chosen shares until {@code size} of them give the key; false if no choice does. */
+    private static boolean complete(
+            ConsensusPublicKey key, Map<Integer, ByteString> chosen, List<PublicShare> remaining, int size) {
+        if (chosen.size() == size) {
+            return Shares.fit(key, size, chosen);
+        }
+        for (int i = 0; i < remaining.size(); i++) {
+            PublicShare next = remaining.get(i);
+            if (chosen.putIfAbsent(next.index(), next.point()) == null) {
+                if (complete(key, chosen, remaining.subList(i + 1, remaining.size()), size)) {
+                    return true;
+                }
+                chosen.remove(next.index());
+            }
+        }
+        return false;
+    }
+}
