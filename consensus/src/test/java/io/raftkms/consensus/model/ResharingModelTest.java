@@ -23,9 +23,9 @@ class ResharingModelTest {
                 Resharing.refresh(LOSS, 2),
                 Resharing.overlap(LIAR, 4),
                 Resharing.replacement(LIAR, 4),
-                Resharing.raise(LIAR, 2),
+                Resharing.raise(LIAR, 3),
                 Resharing.raise(LOSS, 1),
-                Resharing.raiseAgainstRefresh(LIAR, 2),
+                Resharing.raiseAgainstRefresh(LIAR, 3),
                 Resharing.lower(LIAR, 3),
                 Resharing.noSpare(NONE, 4));
     }

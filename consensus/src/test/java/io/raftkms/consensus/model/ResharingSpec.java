@@ -70,6 +70,9 @@ final class ResharingSpec implements Spec<ResharingSpec.State> {
     private final Fault fault;
     private final Generation[] generations;
     private final int members;
+    /** The oldest and the newest generation of each receiver. */
+    private final int mostKept;
+
     private final Set<Safeguard> removed;
     /** The lying member, as a bit. It needs no state, because it agrees to every deletion. */
     private final int liar;
@@ -78,6 +81,7 @@ final class ResharingSpec implements Spec<ResharingSpec.State> {
         this.fault = part.fault();
         this.generations = part.generations().toArray(Generation[]::new);
         this.members = part.members();
+        this.mostKept = 2 * Integer.bitCount(generations[1].receivers());
         this.removed = removed;
         this.liar = fault == Fault.LIAR ? 1 << LIAR : 0;
     }
@@ -221,7 +225,7 @@ final class ResharingSpec implements Spec<ResharingSpec.State> {
         // A liar or a removed receiver can prevent every drop until an attempt succeeds.
         for (int m = 0; m < members && fault == Fault.NONE; m++) {
             Holder own = state.holders[m];
-            if (Integer.bitCount(own.shares) > members + 1 && !canDrop(state, own)) {
+            if (Integer.bitCount(own.shares) > mostKept && !canDrop(state, own)) {
                 return Optional.of("Generations pile up: " + name(m) + " can drop none of " + words(own));
             }
         }

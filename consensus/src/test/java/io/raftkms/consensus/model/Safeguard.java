@@ -94,5 +94,27 @@ enum Safeguard {
     /** A member does not drop another receiver's newest generation. */
     OTHERS_NEWEST_KEPT,
     /** A member does not drop another receiver's oldest generation. */
-    OTHERS_OLDEST_KEPT
+    OTHERS_OLDEST_KEPT,
+
+    // Signature shares.
+    /** The leader adds its own share only after the entry is committed and applied. */
+    OWN_SHARE_AFTER_COMMIT,
+    /** The leader adds its own share to a guess only when the node asks for that vote. */
+    OWN_SHARE_AFTER_REQUEST,
+    /** A partner gives an early share only for an entry in its own log. */
+    ENTRY_IN_PARTNERS_LOG,
+    /** With a weak threshold, an early share does not bind the partner. */
+    NOT_RECORDED_IF_WEAK,
+    /** With a strong threshold, a partner records the hash before it gives an early share. */
+    RECORDED_IF_STRONG,
+    /** With a strong threshold, a partner gives no share for a guess. */
+    NO_GUESS_IF_STRONG,
+    /** Only proven shares make a threshold weak; the number of voters does not. */
+    PROVEN_HOLDERS_COUNTED,
+    /** A partner refuses an applied reservation that contradicts its record. */
+    RECORD_OUTWEIGHS_LEDGER,
+    /** A partner refuses an early share that contradicts its record. */
+    RECORD_OUTWEIGHS_LOG,
+    /** The floor that a dealer gives a newcomer covers the dealer's early shares. */
+    EARLY_SHARES_IN_FLOOR
 }

@@ -105,7 +105,8 @@ final class Setup {
         return held.of(log);
     }
 
-    private int ledgerAt(int log) {
+    /** The number of the ledger state after a whole log is applied. */
+    int ledgerAt(int log) {
         if (logs.isSnapshot(log)) {
             return logs.command(log);
         }
