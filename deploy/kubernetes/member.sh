@@ -106,8 +106,8 @@ supervise() {
   wait "$member" || code=$?
 }
 
-# An update and an eviction wait for this: the cluster is healthy, the member's keys work, and since its start it has reached the
-# others. The state of a single chain does not count. An older image has no line about health, so its first line is used.
+# An update and an eviction wait for this: the cluster is healthy, the member's keys work and its shares fit, and since its start it
+# has reached the others. The state of a single chain does not count. An older image has no line about health, so its first line is used.
 ready() {
   [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
   status=$(cluster status)
@@ -129,10 +129,12 @@ ready() {
 drain() {
   if [ -e "$refused" ] || [ -e "$home/data/drained" ]; then return; fi
   touch "$drained"
+  # A refusal would not keep the pod, so the member hands over even if its share is needed. An older image lacks the option.
+  case $("$program" cluster drain --help) in *--allow-outage*) set -- --allow-outage ;; esac
   # On a busy machine leadership may not move at the first attempt (32). If this fails, the member stops all the same.
   for _ in 1 2 3; do
     code=0
-    timeout 7 "$program" cluster drain -c "$home/raftkms.toml" || code=$?
+    timeout 7 "$program" cluster drain "$@" -c "$home/raftkms.toml" || code=$?
     [ "$code" -eq 32 ] || break
   done
   return "$code"

@@ -115,14 +115,59 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not answer. Start it there; if its disk is lost, run `raftkms cluster replace` within the day."
 
-      # Also when a majority would remain, but only of witnesses: they have no key.
+      # Also when a majority would remain, but without the key or with too few shares.
       - alert: RaftkmsQuorumAtRisk
         expr: max by (job) (raftkms_failures_tolerated) == 0
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} stops signing if one more member fails. Bring back those that `raftkms cluster status -c FILE` shows without an answer."
+          summary: "{{ $labels.job }} stops signing if one more member fails. `raftkms cluster status -c FILE` names the members that are unreachable, or lack a key or share."
+
+      # While a cluster changes to shares, its whole keys still sign, and a member may fail.
+      - alert: RaftkmsTooFewShares
+        expr: >-
+          max by (job, address) (raftkms_shares_fitting - raftkms_shares_threshold) < 0
+          unless on (job) raftkms_failures_tolerated > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.job }} has too few shares of key {{ $labels.address }} to sign. Start the members that `raftkms cluster status -c FILE` shows without an answer."
+
+      - alert: RaftkmsShareDoesNotFit
+        expr: >-
+          raftkms_shares_fitting < raftkms_shares_threshold
+          and on (job, address) raftkms_shares_fitting >= raftkms_shares_threshold
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has no share of key {{ $labels.address }} that fits the others, or cannot reach them. `raftkms cluster status -c FILE` says what to do."
+
+      - alert: RaftkmsResharingUnfinished
+        expr: max by (job, address) (raftkms_shares_unfinished) > 0
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.job }} still keeps old shares of key {{ $labels.address }}. Start all members; `raftkms cluster status -c FILE` says what else to do."
+
+      - alert: RaftkmsRemovedShareFits
+        expr: max by (job, address) (raftkms_shares_former_holders) > 0
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A member that was removed from {{ $labels.job }} still has a share of key {{ $labels.address }} that fits. `raftkms cluster status -c FILE` says how to replace the shares."
+
+      - alert: RaftkmsShareNotSaved
+        expr: raftkms_shares_unsaved > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} has its share of key {{ $labels.address }} only in memory. Do not restart it: make the share file writable. `raftkms cluster status -c FILE` names the file."
 
       - alert: RaftkmsLinkDown
         expr: >-

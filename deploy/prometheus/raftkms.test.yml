@@ -364,7 +364,7 @@ tests:
               severity: critical
               job: raftkms
             exp_annotations:
-              summary: "raftkms stops signing if one more member fails. Bring back those that `raftkms cluster status -c FILE` shows without an answer."
+              summary: "raftkms stops signing if one more member fails. `raftkms cluster status -c FILE` names the members that are unreachable, or lack a key or share."
 
   - name: "not RaftkmsQuorumAtRisk: a new leader has not heard the others yet"
     interval: 15s
@@ -374,6 +374,188 @@ tests:
     alert_rule_test:
       - alertname: RaftkmsQuorumAtRisk
         eval_time: 765s
+        exp_alerts: []
+
+  - name: "RaftkmsTooFewShares: one of two holders is down"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '1+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_failures_tolerated{job="raftkms",instance="a:26680"}'
+        values: '0+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsTooFewShares
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              address: AB12
+            exp_annotations:
+              summary: "raftkms has too few shares of key AB12 to sign. Start the members that `raftkms cluster status -c FILE` shows without an answer."
+
+  - name: "not RaftkmsTooFewShares: only the first member has changed to a share"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '1+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_failures_tolerated{job="raftkms",instance="a:26680"}'
+        values: '1+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsTooFewShares
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "not RaftkmsTooFewShares: two shares fit"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '1+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '2+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsTooFewShares
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "RaftkmsShareDoesNotFit: an old share was restored"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '1+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '2+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsShareDoesNotFit
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              instance: c:26680
+              address: AB12
+            exp_annotations:
+              summary: "c:26680 has no share of key AB12 that fits the others, or cannot reach them. `raftkms cluster status -c FILE` says what to do."
+
+  - name: "not RaftkmsShareDoesNotFit: a new member is repaired in time"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '3+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '2+0x80'
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '0+0x30 3+0x50'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '2+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsShareDoesNotFit
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "not RaftkmsShareDoesNotFit: the other holders are down"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_fitting{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '1+0x80'
+      - series: 'raftkms_shares_threshold{job="raftkms",instance="c:26680",address="AB12"}'
+        values: '2+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsShareDoesNotFit
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "RaftkmsResharingUnfinished: one member keeps two generations"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_unfinished{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '0+0x80'
+      - series: 'raftkms_shares_unfinished{job="raftkms",instance="b:26680",address="AB12"}'
+        values: '1+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsResharingUnfinished
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              job: raftkms
+              address: AB12
+            exp_annotations:
+              summary: "raftkms still keeps old shares of key AB12. Start all members; `raftkms cluster status -c FILE` says what else to do."
+
+  - name: "not RaftkmsResharingUnfinished: a refresh is running"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_unfinished{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '0+0x58 1 1 0'
+    alert_rule_test:
+      - alertname: RaftkmsResharingUnfinished
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "RaftkmsRemovedShareFits: the members cannot refresh"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_former_holders{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '1+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsRemovedShareFits
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              address: AB12
+            exp_annotations:
+              summary: "A member that was removed from raftkms still has a share of key AB12 that fits. `raftkms cluster status -c FILE` says how to replace the shares."
+
+  - name: "not RaftkmsRemovedShareFits: the members refresh after a removal"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_former_holders{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '0+0x58 1 1 0'
+    alert_rule_test:
+      - alertname: RaftkmsRemovedShareFits
+        eval_time: 15m
+        exp_alerts: []
+
+  - name: "RaftkmsShareNotSaved: the file cannot be written back"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_unsaved{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '1+0x80'
+    alert_rule_test:
+      - alertname: RaftkmsShareNotSaved
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels:
+              severity: critical
+              job: raftkms
+              instance: a:26680
+              address: AB12
+            exp_annotations:
+              summary: "a:26680 has its share of key AB12 only in memory. Do not restart it: make the share file writable. `raftkms cluster status -c FILE` names the file."
+
+  - name: "not RaftkmsShareNotSaved: the file was written back"
+    interval: 15s
+    input_series:
+      - series: 'raftkms_shares_unsaved{job="raftkms",instance="a:26680",address="AB12"}'
+        values: '0+0x59 1 0'
+    alert_rule_test:
+      - alertname: RaftkmsShareNotSaved
+        eval_time: 15m
         exp_alerts: []
 
   - name: "RaftkmsLinkDown: a member dials in vain"

@@ -1,5 +1,7 @@
 package io.raftkms.signer.cli.cluster;
 
+import io.raftkms.consensus.message.CommandException;
+import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.certificate.CertificateCommand;
 import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterDrainCommand;
 import io.raftkms.signer.cli.cluster.ClusterCommand.ClusterFinalizeUpgradeCommand;
@@ -26,7 +28,10 @@ import io.raftkms.signer.service.api.TransferRequest;
 import io.raftkms.signer.service.api.UpgradeReport;
 import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.Tolerance;
 import java.io.PrintWriter;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -96,7 +101,7 @@ public final class ClusterCommand extends CommandGroup {
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING,
-                ExitHelp.REFUSED + "refused: no other member could lead",
+                ExitHelp.REFUSED + "refused: no other member could lead, or too few shares would be left",
                 ExitHelp.NO_LEADER + "leadership did not move"
             })
     abstract static class DrainingCommand extends MemberCommand<DrainReport> {
@@ -126,8 +131,32 @@ public final class ClusterCommand extends CommandGroup {
                     "Drain this member before planned work on its host: it gives up leadership and does not stand for"
                             + " election until it is undrained, even after a restart. It keeps voting and signing.")
     static final class ClusterDrainCommand extends DrainingCommand {
+        @Option(
+                names = "--allow-outage",
+                description = "Drain this member even if the others have too few shares to sign while it is stopped.")
+        private boolean allowOutage;
+
         ClusterDrainCommand(Environment environment) {
             super(environment, AdminRoute.DRAIN);
+        }
+
+        @Override
+        protected DrainReport ask(MemberConnection connection) {
+            ClusterReport status = connection.status();
+            List<Tolerance.Need> unmet = new Tolerance(status).without(List.of(status.self()));
+            String outage = "signing stops while " + status.self() + " is down: ";
+            for (Tolerance.Need need : unmet) {
+                if (need.kind() == Tolerance.Kind.SHARES && !allowOutage) {
+                    throw new CommandException(
+                            MessageCode.DRAIN_REFUSED,
+                            outage + need.sentence(),
+                            (need.possible() > need.required() ? "First start or repair the other members. " : "")
+                                    + "To accept the outage, run: " + commandLine("cluster drain --allow-outage"));
+                }
+            }
+            DrainReport report = super.ask(connection);
+            unmet.stream().findFirst().ifPresent(need -> say("WARNING: " + outage + need.sentence()));
+            return report;
         }
     }
 

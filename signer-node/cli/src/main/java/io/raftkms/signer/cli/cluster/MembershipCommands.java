@@ -6,7 +6,6 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.names.SocketAddressText;
 import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.signer.cli.connection.ConfigurationOption;
-import io.raftkms.signer.cli.connection.MemberCommand;
 import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Environment;
@@ -28,8 +27,8 @@ import io.raftkms.signer.cli.init.NewClusterCommand;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.GroupCommands;
+import io.raftkms.signer.service.admin.SpareShares;
 import io.raftkms.signer.service.api.GroupReport;
-import io.raftkms.signer.service.api.RemoveMemberRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.report.ClusterReport;
@@ -279,7 +278,11 @@ final class MembershipCommands {
             String add = "raftkms cluster add " + Text.shellWord(made.member()) + " -c HOME/raftkms.toml";
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
-                    + ". It has no share yet, and must never get a copy of another member's. On as many other"
+                    + ". It has no share yet, and must never get a copy of another member's. "
+                    + (add.equals(made.next())
+                            ? "If the last step advises a higher threshold, follow it. Otherwise, on"
+                            : "On")
+                    + " as many other"
                     + " members as the threshold: " + made.repair());
             if (!add.equals(made.next())) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
@@ -338,12 +341,16 @@ final class MembershipCommands {
 
         @Override
         void join(MemberConnection connection, JoiningMember joiner) {
+            ShareFollowUp shares = new ShareFollowUp(connection, connection.status(), result.asJson() ? err() : out());
             GroupReport report = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));
             String name = joiner.id().name();
             result.print(
                     report,
                     out -> MembershipCommands.print(name + " was added", name + " is already a member", report, out));
             sayPushStep(connection, joiner);
+            if (!listener) {
+                shares.afterAdding(report);
+            }
         }
     }
 
@@ -361,7 +368,7 @@ final class MembershipCommands {
             exitCodeList = {
                 ExitHelp.OK + "done, or already done",
                 ExitHelp.WRONG_USAGE,
-                "10-13:configuration, directory or CA cannot be used",
+                "10-13:configuration, directory or CA cannot be used, or too few shares would be left",
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
                 ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
                 ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
@@ -372,6 +379,9 @@ final class MembershipCommands {
 
         @Parameters(index = "1", paramLabel = "MEMBER", description = "The new member.")
         private String member;
+
+        @Mixin
+        private NoSpareOption noSpare;
 
         ClusterReplaceCommand(Environment environment) {
             super(environment);
@@ -384,7 +394,7 @@ final class MembershipCommands {
 
         @Override
         String commandWords() {
-            return "replace " + Text.shellWord(old);
+            return "replace" + noSpare.argument() + " " + Text.shellWord(old);
         }
 
         @Override
@@ -394,6 +404,10 @@ final class MembershipCommands {
                 throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old + " leads; nothing was changed");
             }
             requireOneOfBoth(before, joiner);
+            if (listener || joiner.id().isWitness()) {
+                // The leader checks this too, but only after the new member was added.
+                SpareShares.require(before, noSpare.request(old, null));
+            }
             String name = joiner.id().name();
             GroupReport added = change(connection, AdminRoute.ADD_MEMBER, joiner.request(listener));
             GroupReport removed = removeOld(connection, joiner);
@@ -408,13 +422,14 @@ final class MembershipCommands {
             if (!added.already()) {
                 sayPushStep(connection, joiner);
             }
+            new ShareFollowUp(connection, before, result.asJson() ? err() : out()).afterRemoving(old, report);
         }
 
         private GroupReport removeOld(MemberConnection connection, JoiningMember joiner) {
             String successor =
                     listener || joiner.id().isWitness() ? null : joiner.id().name();
             try {
-                return change(connection, AdminRoute.REMOVE_MEMBER, new RemoveMemberRequest(old, successor));
+                return change(connection, AdminRoute.REMOVE_MEMBER, noSpare.request(old, successor));
             } catch (CommandException refused) {
                 CommandException.Failure first = refused.failures().get(0);
                 Optional<String> push = pushStep(connection, joiner);
@@ -457,31 +472,48 @@ final class MembershipCommands {
                 ExitHelp.OK + "done, or already done",
                 ExitHelp.WRONG_USAGE,
                 "10-11:configuration, CA or directory cannot be used",
+                ExitHelp.KEY + "too few shares would be left",
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
                 ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
                 ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
             })
-    static final class ClusterRemoveCommand extends MemberCommand<GroupReport> {
+    static final class ClusterRemoveCommand extends BaseCommand {
         @Parameters(paramLabel = "NAME", description = "The member.")
         private String name;
+
+        @Mixin
+        private NoSpareOption noSpare;
+
+        @Mixin
+        private ConfigurationOption config;
+
+        @Mixin
+        private ResultOption result;
 
         ClusterRemoveCommand(Environment environment) {
             super(environment);
         }
 
         @Override
-        protected GroupReport ask(MemberConnection connection) {
-            return connection.onLeader(
-                    AdminRoute.REMOVE_MEMBER,
-                    new RemoveMemberRequest(name, null),
-                    GroupCommands.LIMIT,
-                    file -> "raftkms cluster remove " + Text.shellWord(name) + " -c " + file);
-        }
-
-        @Override
-        protected void print(GroupReport report, PrintWriter out) {
-            MembershipCommands.print(
-                    name + " was removed", "no member is named " + name + ": nothing to remove", report, out);
+        public Integer call() {
+            try (MemberConnection connection = new MemberConnection(config.configuration(), err())) {
+                ShareFollowUp shares =
+                        new ShareFollowUp(connection, connection.status(), result.asJson() ? err() : out());
+                GroupReport report = connection.onLeader(
+                        AdminRoute.REMOVE_MEMBER,
+                        noSpare.request(name, null),
+                        GroupCommands.LIMIT,
+                        file -> "raftkms cluster remove " + Text.shellWord(name) + noSpare.argument() + " -c " + file);
+                result.print(
+                        report,
+                        out -> print(
+                                name + " was removed",
+                                "no member is named " + name + ": nothing to remove",
+                                report,
+                                out));
+                shares.afterRemoving(name, report);
+            }
+            return ExitCode.OK.code();
         }
     }
 

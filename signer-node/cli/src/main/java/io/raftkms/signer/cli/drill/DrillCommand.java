@@ -337,7 +337,7 @@ public final class DrillCommand extends CommandGroup {
                 "Take all members of a site away for a time, and measure the effect on validator nodes. The members go"
                         + " silent, as if their cables were pulled, and come back by their own timer, even if this command ends.",
                 "Run it on a member with the key in another site. Shows the plan and asks first. Starts only if every"
-                        + " member is running and ready, and a majority with the key remains."
+                        + " member is running and ready, and a majority with the key, or with enough shares, remains."
             },
             exitCodeList = {
                 ExitHelp.OK + "votes were signed without the site, and none was late",

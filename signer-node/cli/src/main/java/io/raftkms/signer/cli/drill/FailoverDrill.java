@@ -11,6 +11,7 @@ import io.raftkms.signer.service.api.ProcessReport;
 import io.raftkms.signer.service.api.TransferRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.Tolerance;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,19 +64,27 @@ final class FailoverDrill {
         ClusterReport report = members.status()
                 .orElseThrow(() -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
         long needed = settings.kind() == FailoverKind.KILL ? 3 : 2;
-        if (LocalMembers.voters(report) < needed) {
+        if (report.voters().size() < needed) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
-                    "a cluster of " + LocalMembers.voters(report) + " has nobody to take over after a "
-                            + settings.kind(),
+                    "a cluster of " + report.voters().size() + " has nobody to take over after a " + settings.kind(),
                     "drill on a cluster of three or more");
         }
         if (report.members().stream().filter(ClusterReport.Member::witness).count() + 1
-                >= LocalMembers.voters(report)) {
+                >= report.voters().size()) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
                     "only one voter has the key, so nobody could sign in its place",
                     "add a second member with the key: raftkms cluster add");
+        }
+        Tolerance tolerance = new Tolerance(report);
+        if (settings.kind() == FailoverKind.KILL
+                && !report.tolerance().neededAlways().isEmpty()) {
+            throw new CommandException(
+                    MessageCode.DRILL_REFUSED,
+                    "signing would stop while the leader is down: "
+                            + tolerance.tightest().sentence(),
+                    "give another member a share, or drill with --kind transfer");
         }
         return report;
     }

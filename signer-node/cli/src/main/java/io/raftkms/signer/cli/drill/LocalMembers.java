@@ -12,6 +12,7 @@ import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.Tolerance;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -120,14 +121,11 @@ final class LocalMembers implements AutoCloseable {
                 return why.map(reason -> "member " + name + " " + reason);
             }
         }
-        return seen.get().leader() == null ? Optional.of("no member leads") : Optional.empty();
-    }
-
-    /** The number of members with a vote. */
-    static long voters(ClusterReport report) {
-        return report.members().stream()
-                .filter(member -> !member.role().equals(LISTENER))
-                .count();
+        if (seen.get().leader() == null) {
+            return Optional.of("no member leads");
+        }
+        Tolerance.Summary tolerance = seen.get().tolerance();
+        return tolerance.neededNow().isEmpty() ? Optional.empty() : Optional.of(tolerance.sentence());
     }
 
     private static Optional<String> notReady(ClusterReport.Member member) {

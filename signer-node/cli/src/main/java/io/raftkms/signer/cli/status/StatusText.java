@@ -1,21 +1,18 @@
 package io.raftkms.signer.cli.status;
 
-import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.cli.console.Table;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.FittingShares;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
 import io.raftkms.signer.service.report.NotReady;
 import io.raftkms.signer.service.report.RelayReport;
+import io.raftkms.signer.service.report.Tolerance;
 import io.raftkms.signer.service.report.UnusedKey;
-import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,6 +25,7 @@ import java.util.TreeMap;
  *
  * <p>Released copies of {@code upgrade.sh} and of the pods' script read some of it: the first line {@code READY}, the third
  * line, warnings that begin with {@code WARNING: member}, and the table from {@code MEMBER} to the next empty line.
+ * {@code upgrade.sh} also reads the line {@code tolerance:}, the lines below it, and {@code answer and fit: too few}.
  */
 final class StatusText {
     private StatusText() {}
@@ -53,6 +51,8 @@ final class StatusText {
         lines.add("");
         lines.addAll(keys(report.keys(), chains));
         addShares(report, lines);
+        lines.add("");
+        addTolerance(report.tolerance(), lines);
         return lines;
     }
 
@@ -176,30 +176,34 @@ final class StatusText {
 
     /** For each threshold key who has which share, and how many more members may fail. */
     private static void addShares(ClusterReport report, List<String> lines) {
-        Map<String, Map<String, ShareFacts>> byKey = new LinkedHashMap<>();
-        for (ClusterReport.Member member : report.members()) {
-            for (ShareFacts key : member.facts() == null
-                    ? List.<ShareFacts>of()
-                    : member.facts().shares()) {
-                byKey.computeIfAbsent(key.publicKey(), any -> new LinkedHashMap<>())
-                        .put(member.name(), key);
+        Tolerance tolerance = new Tolerance(report);
+        for (FittingShares key : tolerance.shares()) {
+            int spare = tolerance.mayFail(key);
+            lines.add("key " + key.address() + ": any " + key.threshold()
+                    + " shares sign, " + key.fitting().size() + " answer and fit: "
+                    + (spare < 0 ? "too few" : spare == 0 ? "no member may fail" : spare + " may fail"));
+            for (ClusterReport.Member member : report.answering()) {
+                member.facts()
+                        .share(key.publicKey())
+                        .map(own -> own.index() == 0
+                                ? "no share"
+                                : "share " + own.index() + ", generation " + own.generation())
+                        .ifPresent(share -> lines.add("  " + member.name() + ": " + share));
             }
         }
-        List<ClusterReport.Member> voters = report.members().stream()
-                .filter(member -> !member.role().equals("listener"))
-                .toList();
-        long beyondMajority =
-                voters.stream().filter(ClusterReport.Member::reachable).count() - (voters.size() / 2 + 1);
-        byKey.forEach((publicKey, members) -> {
-            ShareFacts best = Collections.max(
-                    members.values(), Comparator.comparing(key -> key.fitting().size()));
-            long spare = Math.min(best.fitting().size() - best.threshold(), beyondMajority);
-            lines.add("key " + ConsensusAddress.of(ConsensusPublicKey.ofHex(publicKey)) + ": any " + best.threshold()
-                    + " shares sign, " + best.fitting().size() + " answer and fit: "
-                    + (spare < 0 ? "too few" : spare == 0 ? "no member may fail" : spare + " may fail"));
-            members.forEach((name, key) -> lines.add("  " + name + ": "
-                    + (key.index() == 0 ? "no share" : "share " + key.index() + ", generation " + key.generation())));
-        });
+    }
+
+    private static void addTolerance(Tolerance.Summary tolerance, List<String> lines) {
+        lines.add("tolerance: " + tolerance.sentence());
+        addNames("needed until the others are back or repaired", tolerance.neededNow(), lines);
+        addNames("needed always", tolerance.neededAlways(), lines);
+        addNames("needed sites", tolerance.neededSites(), lines);
+    }
+
+    private static void addNames(String title, List<String> names, List<String> lines) {
+        if (!names.isEmpty()) {
+            lines.add("  " + title + ": " + String.join(", ", names));
+        }
     }
 
     private static String role(ClusterReport.Member member) {

@@ -3,13 +3,17 @@ package io.raftkms.signer.cli.home;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.raftkms.signer.cli.AdminAnswers;
 import io.raftkms.signer.cli.CommandRun;
+import io.raftkms.signer.cli.Home;
+import io.raftkms.signer.service.report.SampleShares;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,17 +22,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * What {@code cluster init} writes for the hosts, and what install.sh decides from their answers. A script plays ssh
+ * What {@code cluster init} writes for the hosts, and what the scripts decide from their answers. A script plays ssh
  * here; {@code chaos-tests/suites/hosts} has real hosts.
  */
 @EnabledOnOs(OS.LINUX)
 class HostScriptsTest {
-    /** Notes each step as "NAME STEP", with "spent" once the original cannot start, and answers a look from a file. */
+    /** Notes each step as "NAME STEP", with "spent" once the original cannot start, and answers from files. */
     private static final String SSH = """
             #!/bin/sh
             set -- $(grep -a '^{ main ' | tr -d ';')
             echo "$4 $5$([ -e $4/data/identity.json ] || echo ' spent')" >>../steps
             [ "$5" != look ] || cat "../$4.answer"
+            [ "$5" != progress ] || cat "../$4.answer"
+            [ "$5" != health_and_status ] || cat ../status
             """;
 
     @TempDir
@@ -117,6 +123,22 @@ class HostScriptsTest {
         assertThat(ended.steps()).containsExactly("a look", "b look", "c look");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a b c                        | due        | 0 | 3 planned changes
+            a b c:old                    | due        | 1 | member c cannot sign
+            a b c:deaf                   | due        | 1 | no member may fail
+            a b c:witness                | due        | 0 | signing pauses during the restart of: a, b.
+            a b:down c:witness           | unfinished | 0 | would upgrade member b
+            """)
+    void upgradeWaitsForASpareShareIfTheClusterCanHaveOne(String members, String b, int exitCode, String text)
+            throws Exception {
+        Ended ended = upgrade(members, b);
+
+        assertThat(ended.output()).contains(text);
+        assertThat(ended.exitCode()).isEqualTo(exitCode);
+    }
+
     private CommandRun init() {
         return init("kms-a.example", "kms-b.example", "kms-c.example");
     }
@@ -131,14 +153,38 @@ class HostScriptsTest {
 
     /** Runs install.sh against hosts that give these answers when it looks at them. */
     private Ended install(String a, String b, String c) throws IOException, InterruptedException {
+        return run(a, b, c, directory.resolve("out/install.sh").toString());
+    }
+
+    /** Runs upgrade.sh against 2-of-N shares on these members, of which b has made this progress. */
+    private Ended upgrade(String members, String b) throws IOException, InterruptedException {
+        init();
+        Home home = new Home(directory.resolve("out/a"));
+        try (AdminAnswers member =
+                new AdminAnswers(home.data("admin.sock"), Map.of("/api/status", SampleShares.of(2, members)))) {
+            CommandRun status = CommandRun.line(directory, "cluster status -c " + home.configuration());
+            Files.writeString(directory.resolve("status"), "HEALTHY\n" + status.out());
+        }
+        Path archive = Files.writeString(directory.resolve("raftkms.tar.gz"), "");
+        return run(
+                "due",
+                b,
+                "due",
+                directory.resolve("out/upgrade.sh").toString(),
+                "--check",
+                "--wait",
+                "1",
+                archive.toString());
+    }
+
+    private Ended run(String a, String b, String c, String... command) throws IOException, InterruptedException {
         Files.writeString(directory.resolve("a.answer"), a);
         Files.writeString(directory.resolve("b.answer"), b);
         Files.writeString(directory.resolve("c.answer"), c);
         Path steps = Files.writeString(directory.resolve("steps"), "");
         Path ssh = Files.writeString(directory.resolve("ssh"), SSH);
         Files.setPosixFilePermissions(ssh, PosixFilePermissions.fromString("rwx------"));
-        ProcessBuilder script =
-                new ProcessBuilder(directory.resolve("out/install.sh").toString()).redirectErrorStream(true);
+        ProcessBuilder script = new ProcessBuilder(command).redirectErrorStream(true);
         script.environment().put("RAFTKMS_SSH", ssh.toString());
         Process process = script.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

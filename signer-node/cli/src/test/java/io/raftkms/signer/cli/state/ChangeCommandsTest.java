@@ -6,11 +6,14 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.AdminAnswers;
 import io.raftkms.signer.cli.CommandRun;
 import io.raftkms.signer.cli.Home;
+import io.raftkms.signer.service.api.DrainReport;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.FailureReport;
 import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.api.MarkReport;
+import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.service.report.SampleShares;
 import io.raftkms.signer.service.report.SampleStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,6 +86,37 @@ class ChangeCommandsTest {
     }
 
     @Test
+    void noWitnessIsAddedInPlaceOfTheLastSpareShare() throws IOException {
+        answers.put("/api/status", SampleShares.of(2, "a b c"));
+
+        CommandRun run = run("cluster replace c w#" + SampleShares.WITNESS_NONCE + "=10.0.0.14:26670,26671");
+
+        assertThat(run.err())
+                .startsWith("RK-1224 ")
+                .contains("c cannot be removed: a signature needs 2 shares", "--allow-no-spare");
+    }
+
+    @Test
+    void aMemberWhoseShareIsNeededIsDrainedOnlyWithConsent() throws IOException {
+        answers.put("/api/status", SampleShares.of(2, "a b c:old"));
+        answers.put(AdminRoute.DRAIN.path(), new DrainReport("a", true, "b"));
+
+        CommandRun refused = run("cluster drain");
+        CommandRun allowed = run("cluster drain --allow-outage");
+        answers.put("/api/status", SampleShares.of(2, "a b c"));
+        CommandRun repaired = run("cluster drain");
+
+        assertThat(refused.exitCode()).isEqualTo(22);
+        assertThat(refused.err())
+                .startsWith("RK-2705 ")
+                .contains("signing stops while a is down", "--allow-outage -c ");
+        assertThat(allowed.exitCode()).isZero();
+        assertThat(allowed.err()).startsWith("WARNING: signing stops while a is down");
+        assertThat(repaired.exitCode()).isZero();
+        assertThat(repaired.err()).isEmpty();
+    }
+
+    @Test
     void aLoweringThatWouldBeRefusedAsksNothing() throws IOException {
         answers.put("/v1/state/lower/check", refusal(MessageCode.LOWER_REFUSED, "only while the key is paused"));
 
@@ -149,6 +183,7 @@ class ChangeCommandsTest {
     }
 
     private CommandRun run(String line) throws IOException {
+        Files.deleteIfExists(home.data("admin.sock"));
         try (AdminAnswers member = new AdminAnswers(home.data("admin.sock"), answers)) {
             return CommandRun.line(directory, line + " -c " + home.configuration());
         }

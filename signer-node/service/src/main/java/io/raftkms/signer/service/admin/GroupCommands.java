@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
 
 /**
  * Membership changes, on the leader: {@link AdminRoute#ADD_MEMBER} of {@link AddMemberRequest} and {@link AdminRoute#REMOVE_MEMBER} of
@@ -36,14 +35,12 @@ public final class GroupCommands implements RouteGroup {
     public static final Duration LIMIT = Duration.ofSeconds(45);
 
     private static final Duration ANSWER = Duration.ofSeconds(2);
+    private static final int FEWEST_VOTERS = 3;
 
     private final ClusterMember member;
     private final ClusterView view;
-    private final Function<MemberId, Optional<String>> sharesNeed;
 
-    /** @param sharesNeed why a threshold key cannot do without a member; empty if it can */
-    public GroupCommands(ClusterMember member, ClusterView view, Function<MemberId, Optional<String>> sharesNeed) {
-        this.sharesNeed = sharesNeed;
+    public GroupCommands(ClusterMember member, ClusterView view) {
         this.member = member;
         this.view = view;
     }
@@ -91,13 +88,19 @@ public final class GroupCommands implements RouteGroup {
         if (leaving.isEmpty()) {
             return CompletableFuture.completedFuture(alreadyWithout(request.name(), group));
         }
-        sharesNeed.apply(leaving.get()).ifPresent(why -> {
-            throw new CommandException(MessageCode.SHARES_TOO_FEW, request.name() + " cannot be removed: " + why);
-        });
         GroupChange change = new GroupChange.Remove(leaving.get());
-        return successor.isEmpty()
-                ? change(change, group)
-                : requireKeys(successor.get()).thenCompose(fit -> change(change, group));
+        return successor
+                .map(this::requireKeys)
+                .orElseGet(() -> CompletableFuture.completedFuture(null))
+                .thenCompose(fit -> requireShares(request, group))
+                .thenCompose(enough -> change(change, group));
+    }
+
+    private CompletableFuture<Void> requireShares(RemoveMemberRequest request, GroupConfiguration group) {
+        // No voter can leave such a cluster, so the advice to allow it would mislead.
+        return group.voters().size() <= FEWEST_VOTERS
+                ? CompletableFuture.completedFuture(null)
+                : view.report().thenAccept(report -> SpareShares.require(report, request));
     }
 
     private static MemberId voter(String name, GroupConfiguration group) {

@@ -18,6 +18,7 @@ import io.raftkms.signer.service.calls.PeerCalls.DrillStep;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.SiteWarnings;
+import io.raftkms.signer.service.report.Tolerance;
 import io.raftkms.signer.service.status.ClusterView;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.time.Duration;
@@ -144,16 +145,19 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     "no member is in site " + site + "; their sites are " + sites,
                     "on each member, set site in its own [[cluster.member]] and run raftkms reload -c FILE");
         }
-        List<ClusterReport.Member> voters = report.members().stream()
-                .filter(one -> !one.role().equals("listener"))
-                .toList();
+        List<ClusterReport.Member> voters = report.voters();
         List<ClusterReport.Member> left =
                 voters.stream().filter(one -> !away.contains(one)).toList();
         String advice = "this cluster would not survive the loss of that site: spread its members over three sites,"
                 + " with the key in two";
-        if (left.size() <= voters.size() / 2) {
+        List<String> names = away.stream().map(ClusterReport.Member::name).toList();
+        List<Tolerance.Need> unmet = new Tolerance(report).without(names);
+        if (!unmet.isEmpty() && unmet.get(0).kind() == Tolerance.Kind.MAJORITY) {
+            long remaining = unmet.get(0).able().stream()
+                    .filter(name -> !names.contains(name))
+                    .count();
             throw refused(
-                    "without site " + site + ", " + left.size() + " of " + voters.size()
+                    "without site " + site + ", " + remaining + " of " + voters.size()
                             + " voters would remain, which is no majority",
                     advice);
         }
@@ -169,7 +173,13 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
         if (able.isEmpty()) {
             throw refused("without site " + site + ", no voter would remain that can sign with every key", advice);
         }
-        return away.stream().map(ClusterReport.Member::name).toList();
+        if (!unmet.isEmpty()) {
+            throw refused(
+                    "without site " + site + ", signing would stop: "
+                            + unmet.get(0).sentence(),
+                    "this cluster would not survive the loss of that site: give more members in other sites a share or the key");
+        }
+        return names;
     }
 
     private static CommandException refused(String why, String toDo) {

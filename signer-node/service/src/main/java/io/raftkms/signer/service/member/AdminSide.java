@@ -108,7 +108,7 @@ final class AdminSide {
                         signing.signedHeights()::isAheadOfLedger,
                         startup.clock()),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
-                new GroupCommands(member, view, cluster.shares().status()::whyNeeded),
+                new GroupCommands(member, view),
                 new ThresholdCommands(cluster.shares()),
                 keyPush,
                 new RelayAdmissions(

@@ -1,7 +1,6 @@
 package io.raftkms.signer.service.member;
 
 import io.raftkms.consensus.GroupStatus;
-import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.RaftRole;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.LedgerState;
@@ -9,6 +8,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.OwnProgram;
@@ -20,7 +20,9 @@ import io.raftkms.signer.service.metrics.SignerMetrics;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.Tolerance;
 import io.raftkms.signer.signing.link.LinkStatus;
+import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +30,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReference;
@@ -35,6 +38,7 @@ import java.util.function.BinaryOperator;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
 
 /**
  * Adds the gauges of a member to its metrics. Their values are read whenever the metrics are requested. A gauge without
@@ -73,12 +77,8 @@ final class MemberGauges {
                 () -> member.ledger().keys().size());
     }
 
-    /**
-     * How the other members are; only the leader knows, so only the leader shows them.
-     *
-     * @param leaderless a member that has not answered for this long counts as failed
-     */
-    void ofFollowers(Supplier<GroupStatus> status, Duration leaderless) {
+    /** How the other members are; only the leader knows, so only the leader shows them. */
+    void ofFollowers(Supplier<GroupStatus> status) {
         Supplier<Optional<GroupStatus>> ifLeading = () ->
                 Optional.of(status.get()).filter(group -> group.leadership().role() == RaftRole.LEADER);
         metrics.gauges(
@@ -96,26 +96,6 @@ final class MemberGauges {
                         .get()
                         .ifPresent(group -> eachMember(
                                 readings, group, member -> member.lastHeard().map(ago -> ago.toMillis() / MILLIS))));
-        metrics.gauges(
-                MetricFamily.FAILURES_TOLERATED,
-                readings -> ifLeading.get().ifPresent(group -> {
-                    List<GroupStatus.Member> voters = group.members().stream()
-                            .filter(member -> member.role() != RaftRole.LISTENER)
-                            .toList();
-                    List<MemberId> live = voters.stream()
-                            .filter(member -> member.role() == RaftRole.LEADER
-                                    || member.lastHeard()
-                                            .filter(ago -> ago.compareTo(leaderless) < 0)
-                                            .isPresent())
-                            .map(GroupStatus.Member::id)
-                            .toList();
-                    long withKeys = live.stream().filter(id -> !id.isWitness()).count();
-                    int majority = voters.size() / 2 + 1;
-                    // A single member never tolerates a failure, and an alert about that would never end.
-                    if (voters.size() > 1) {
-                        readings.add(Math.max(0, Math.min(live.size() - majority, withKeys - 1)));
-                    }
-                }));
     }
 
     /** While a member is being replaced, the old and the new one have the same name: the larger value counts. */
@@ -192,6 +172,40 @@ final class MemberGauges {
                         .chains()
                         .forEach(chain -> readings.add(
                                 1, chain.chainId(), chain.chainState().word())));
+    }
+
+    /** How many members may fail, as the leader's status says it. */
+    void ofTolerance(Supplier<ClusterReport> status) {
+        metrics.gauges(MetricFamily.FAILURES_TOLERATED, readings -> {
+            ClusterReport report = status.get();
+            // A single member never tolerates a failure, and an alert about that would never end.
+            if (report.self().equals(report.leader()) && report.voters().size() > 1) {
+                readings.add(Math.max(0, new Tolerance(report).mayFail()));
+            }
+        });
+    }
+
+    /** This member's threshold keys. A key that is sealed or not enrolled has no series, so that it raises no alert. */
+    void ofShares(ClusterMember member, Supplier<List<ShareFacts>> shares) {
+        Map<MetricFamily, ToLongFunction<ShareFacts>> ofShare = Map.of(
+                MetricFamily.SHARES_THRESHOLD, ShareFacts::threshold,
+                MetricFamily.SHARES_FITTING, share -> share.fitting().size(),
+                MetricFamily.SHARES_UNFINISHED, share -> share.unfinished() ? 1 : 0,
+                MetricFamily.SHARES_FORMER_HOLDERS,
+                        share -> share.formerHolders().size());
+        ofShare.forEach((family, value) -> metrics.gauges(family, readings -> {
+            Set<ConsensusPublicKey> inUse = member.ledger().keys().stream()
+                    .filter(state -> !state.sealed())
+                    .map(state -> state.key().publicKey())
+                    .collect(Collectors.toSet());
+            for (ShareFacts share : shares.get()) {
+                ConsensusPublicKey key = ConsensusPublicKey.ofHex(share.publicKey());
+                if (inUse.contains(key)) {
+                    readings.add(
+                            value.applyAsLong(share), ConsensusAddress.of(key).hex());
+                }
+            }
+        }));
     }
 
     void ofLinks(Supplier<List<LinkStatus>> links) {

@@ -43,10 +43,12 @@ record StatusParts(ClusterView view, AnswersView answers) {
         MemberGauges gauges = new MemberGauges(metrics);
         gauges.ofProcess(startup.version(), startup.clock());
         gauges.ofMember(cluster.member());
-        gauges.ofFollowers(cluster.member()::status, cluster.leaderless());
+        gauges.ofFollowers(cluster.member()::status);
         gauges.ofKeys(cluster.member(), parts.keys()::ids);
         gauges.ofLinks(parts.links().links()::status);
         gauges.ofStatus(view::recent);
+        gauges.ofTolerance(view::recent);
+        gauges.ofShares(cluster.member(), cluster.shares().status()::facts);
         gauges.ofDisk(health.disk()::space);
         gauges.ofRaftSpace(() -> RaftSpace.of(cluster.data()), cluster.checks());
         cluster.audit().ifPresent(gauges::ofAudit);

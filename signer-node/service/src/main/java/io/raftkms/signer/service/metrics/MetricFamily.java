@@ -97,7 +97,7 @@ public enum MetricFamily {
     FAILURES_TOLERATED(
             MetricType.GAUGE,
             "raftkms_failures_tolerated",
-            "On the leader of several members: voters that can fail now without stopping the others"),
+            "On the leader of several members: voters that can fail now, so that a majority and enough keys or shares remain"),
     MEMBER_LAG(
             MetricType.GAUGE,
             "raftkms_member_lag_entries",
@@ -141,6 +141,26 @@ public enum MetricFamily {
             "address"),
     KEY_PAUSED(MetricType.GAUGE, "raftkms_key_paused", "1 if the key is paused", "chain", "address"),
     KEY_SEALED(MetricType.GAUGE, "raftkms_key_sealed", "1 if the key is sealed", "chain", "address"),
+    SHARES_THRESHOLD(
+            MetricType.GAUGE,
+            "raftkms_shares_threshold",
+            "Shares that a signature with this threshold key needs",
+            "address"),
+    SHARES_FITTING(
+            MetricType.GAUGE,
+            "raftkms_shares_fitting",
+            "Members that answer with a share that fits this member's, itself included; 0 if it has no share",
+            "address"),
+    SHARES_UNFINISHED(
+            MetricType.GAUGE,
+            "raftkms_shares_unfinished",
+            "1 while this member has shares of several generations, because a resharing is not finished",
+            "address"),
+    SHARES_FORMER_HOLDERS(
+            MetricType.GAUGE,
+            "raftkms_shares_former_holders",
+            "Removed members whose shares still fit a share of this member",
+            "address"),
     DISK_FREE(
             MetricType.GAUGE,
             "raftkms_disk_free_bytes",

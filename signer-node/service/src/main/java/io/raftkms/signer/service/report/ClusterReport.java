@@ -135,6 +135,17 @@ public record ClusterReport(
                 .anyMatch(member -> !member.facts().chains().defined().isEmpty());
     }
 
+    /** How many members may fail; in the JSON too. */
+    @JsonProperty(value = "tolerance", access = JsonProperty.Access.READ_ONLY)
+    public Tolerance.Summary tolerance() {
+        return new Tolerance(this).summary();
+    }
+
+    /** The members with a Raft vote, whether they answered or not. */
+    public List<Member> voters() {
+        return members.stream().filter(member -> !member.listener()).toList();
+    }
+
     /** The members that answered. */
     public List<Member> answering() {
         return members.stream().filter(member -> member.facts() != null).toList();
@@ -182,6 +193,7 @@ public record ClusterReport(
      * @param lastHeardMs time since Raft last heard from it, null if this member does not know
      * @param behind number of entries that it has not acknowledged yet, null if this member does not know
      * @param facts null if it did not answer
+     * @param listener whether it has no Raft vote; known even if it does not answer
      */
     public record Member(
             String name,
@@ -191,7 +203,26 @@ public record ClusterReport(
             boolean reachable,
             Long lastHeardMs,
             Long behind,
-            MemberFacts facts) {
+            MemberFacts facts,
+            boolean listener) {
+        /** An older release reports a listener only by its role. */
+        public Member {
+            listener = listener || "listener".equals(role);
+        }
+
+        /** As an older release reports it. */
+        public Member(
+                String name,
+                String nonce,
+                String address,
+                String role,
+                boolean reachable,
+                Long lastHeardMs,
+                Long behind,
+                MemberFacts facts) {
+            this(name, nonce, address, role, reachable, lastHeardMs, behind, facts, false);
+        }
+
         /** Whether it votes without keys and links; known even if it does not answer, and in the JSON too. */
         @JsonProperty("witness")
         public boolean witness() {

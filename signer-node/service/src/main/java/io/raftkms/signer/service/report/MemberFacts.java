@@ -7,6 +7,7 @@ import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -131,6 +132,13 @@ public record MemberFacts(
     /** Its threshold keys. */
     public List<ShareFacts> shares() {
         return place == null || place.shares() == null ? List.of() : place.shares();
+    }
+
+    /** Empty if it has no share file of this key. */
+    public Optional<ShareFacts> share(String publicKey) {
+        return shares().stream()
+                .filter(share -> share.publicKey().equals(publicKey))
+                .findFirst();
     }
 
     /** Null unless a site drill runs. */

@@ -15,16 +15,18 @@ import java.util.stream.Stream;
  * What is wrong on single members, relays or links, although the cluster may be healthy and its chains may sign.
  *
  * <p>{@code upgrade.sh} and the pods' readiness look for warnings that begin with {@code member NAME} and contain {@code
- * cannot sign} or {@code no key}. Keep these words for a member that lacks a key, and use them for nothing else.
+ * cannot sign} or {@code no key}. Keep these words for a member that lacks a key or a fitting share, and use them for nothing else.
  */
 final class StatusWarnings {
     private final ClusterReport report;
     private final List<ChainEvidence> chains;
+    private final Tolerance tolerance;
     private final List<String> warnings = new ArrayList<>();
 
     private StatusWarnings(ClusterReport report, List<ChainEvidence> chains) {
         this.report = report;
         this.chains = chains;
+        this.tolerance = new Tolerance(report);
     }
 
     /** One sentence for each warning. */
@@ -94,6 +96,12 @@ final class StatusWarnings {
                 warnings.add(
                         "member " + name + " cannot sign for chain " + chain.id() + ": it lacks the enrolled key, or"
                                 + " the key does not work; test it there: raftkms doctor -c " + file);
+            } else if (needed(chain)
+                    .flatMap(key -> tolerance.holders(key.publicKey()).stream())
+                    .anyMatch(key -> tolerance.lacksShare(name, key))) {
+                // The member's own test of the key may be older than the others' shares.
+                warnings.add("member " + name + " cannot sign for chain " + chain.id()
+                        + ": it has no share that fits those of the others");
             }
         }
     }

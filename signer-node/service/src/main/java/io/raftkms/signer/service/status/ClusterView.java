@@ -271,7 +271,8 @@ public final class ClusterView {
                 one.matchIndex()
                         .map(match -> Math.max(0, group.commitIndex() - match))
                         .orElse(null),
-                facts.orElse(null));
+                facts.orElse(null),
+                one.role() == RaftRole.LISTENER);
     }
 
     private String roleOf(GroupStatus.Member one) {

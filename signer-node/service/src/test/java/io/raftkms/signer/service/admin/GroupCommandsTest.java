@@ -8,15 +8,13 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What the leader does with a change; {@link GroupRefusalCodesTest} covers refusals. */
 class GroupCommandsTest {
     private final FakeMember member = new FakeMember();
-    private final GroupCommands commands =
-            new GroupCommands(member, TestLedger.view(member, List::of), leaving -> Optional.empty());
+    private final GroupCommands commands = new GroupCommands(member, TestLedger.view(member, List::of));
 
     @BeforeEach
     void lead() {

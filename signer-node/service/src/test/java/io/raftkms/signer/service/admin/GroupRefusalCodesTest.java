@@ -15,7 +15,6 @@ import io.raftkms.signer.service.api.GroupReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,8 +26,7 @@ class GroupRefusalCodesTest {
             new AddMemberRequest("d#0d0d0d0d0d0d0d0d", "10.0.0.4", 26670, 26671, false);
 
     private final FakeMember member = new FakeMember();
-    private final GroupCommands commands =
-            new GroupCommands(member, TestLedger.view(member, List::of), leaving -> Optional.empty());
+    private final GroupCommands commands = new GroupCommands(member, TestLedger.view(member, List::of));
 
     @BeforeEach
     void lead() {

@@ -16,6 +16,7 @@ import io.raftkms.signer.service.calls.PeerCalls.DrillStep;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.MemberPlace;
+import io.raftkms.signer.service.report.SampleShares;
 import io.raftkms.signer.service.report.SiteWarnings;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -98,6 +99,16 @@ class SiteDrillsTest {
         assertThatThrownBy(() -> SiteDrills.membersToTakeAway(report, "fra"))
                 .hasMessageContaining("no voter would remain that can sign");
         assertThat(SiteWarnings.of(report)).singleElement().asString().startsWith("only member a is left with the key");
+    }
+
+    @Test
+    void siteStaysIfTooFewSharesWouldRemain() {
+        ClusterReport report = SampleShares.of(2, "a:fra b w:witness");
+
+        assertThatThrownBy(() -> SiteDrills.membersToTakeAway(report, "fra"))
+                .hasMessageContaining("needs 2 shares that fit");
+        assertThat(SiteDrills.membersToTakeAway(SampleShares.of(2, "a:fra b c"), "fra"))
+                .containsExactly("a");
     }
 
     private static DrillStep step(String drill, boolean begin, long seconds, String... members) {

@@ -11,6 +11,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.consensus.storage.RaftSpace;
+import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.Step;
@@ -18,6 +19,10 @@ import io.raftkms.signer.FakeMember;
 import io.raftkms.signer.ManualScheduler;
 import io.raftkms.signer.RecordedKey;
 import io.raftkms.signer.service.metrics.SignerMetrics;
+import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.report.SampleShares;
+import io.raftkms.signer.service.report.SampleStatus;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.link.LastAnswers;
 import io.raftkms.signer.signing.link.LinkMode;
@@ -32,12 +37,12 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class MemberGaugesTest {
-    private static final Duration LEADERLESS = Duration.ofMillis(1500);
     private static final Duration SOON = Duration.ofMillis(20);
     private static final long COMMITTED = 100;
 
@@ -50,7 +55,7 @@ class MemberGaugesTest {
 
     @BeforeEach
     void add() {
-        gauges.ofFollowers(this::status, LEADERLESS);
+        gauges.ofFollowers(this::status);
         gauges.ofKeys(member, () -> List.of(key));
         members.add(new GroupStatus.Member(
                 FakeMember.SELF, "a:26670", RaftRole.LEADER, Optional.empty(), Optional.empty()));
@@ -66,19 +71,41 @@ class MemberGaugesTest {
                         "raftkms_member_lag_entries{member=\"b\"} 0",
                         "raftkms_member_lag_entries{member=\"c\"} 42",
                         "raftkms_member_heard_seconds{member=\"b\"} 0.02",
-                        "raftkms_member_heard_seconds{member=\"c\"} 9",
-                        "raftkms_failures_tolerated 0");
+                        "raftkms_member_heard_seconds{member=\"c\"} 9");
     }
 
     @Test
-    void oneOfThreeMayFailAndListenersDoNotCount() {
-        follower(FakeMember.B, SOON, COMMITTED);
-        follower(FakeMember.C, SOON, COMMITTED);
-        MemberId listener = new MemberId("d", "0d0d0d0d0d0d0d0d");
-        members.add(
-                new GroupStatus.Member(listener, "d:26670", RaftRole.LISTENER, Optional.of(SOON), Optional.empty()));
+    void leaderOfSeveralShowsHowManyMayFail() {
+        AtomicReference<ClusterReport> status = new AtomicReference<>(SampleShares.of(2, "a b c d:listener"));
+        gauges.ofTolerance(status::get);
+        assertThat(followerGauges()).containsExactly("raftkms_failures_tolerated 1");
 
-        assertThat(followerGauges()).contains("raftkms_failures_tolerated 1");
+        status.set(SampleShares.of(2, "a b c:old"));
+        assertThat(followerGauges()).containsExactly("raftkms_failures_tolerated 0");
+        status.set(SampleShares.of(2, "a b:old c:down"));
+        assertThat(followerGauges()).containsExactly("raftkms_failures_tolerated 0");
+        status.set(SampleShares.of(2, "a:whole"));
+        assertThat(followerGauges()).isEmpty();
+        status.set(SampleStatus.askedOf("b"));
+        assertThat(followerGauges()).isEmpty();
+    }
+
+    @Test
+    void showsTheSharesOfEnrolledKeysOnly() {
+        MemberFacts own =
+                SampleShares.of(2, "a:unfinished,former b c").members().get(0).facts();
+        gauges.ofShares(member, own::shares);
+        assertThat(metrics.text()).doesNotContain("raftkms_shares");
+
+        member.commit(new Command.Enrol(
+                new KeyId(Requests.CHAIN, ConsensusPublicKey.ofHex(SampleShares.KEY)), new Enrolment.NewChain(1)));
+
+        assertThat(metrics.text().replaceAll("\\{address=\"[0-9A-F]{40}\"}", "").lines())
+                .contains(
+                        "raftkms_shares_threshold 2",
+                        "raftkms_shares_fitting 3",
+                        "raftkms_shares_unfinished 1",
+                        "raftkms_shares_former_holders 1");
     }
 
     @Test

@@ -4,6 +4,7 @@
 # Installs a .deb or .tar.gz of raftkms on the hosts in hosts.txt and restarts them one after the other: followers, the leader,
 # the relays. Before and after each member the leader must say HEALTHY, no WARNING about a member's key, and BEHIND 0 for
 # every member. A chain that does not sign, because it is halted, paused or being prepared, does not hold up the upgrade.
+# If the cluster can never sign without a member, as with 2 of 2 shares, the script says so and restarts that member too.
 # It writes into no home. After an interruption run the same line again; the way back is the same line with the old package.
 #
 #   --relay HOST     also upgrade the relay on this host, and add it to hosts.txt
@@ -46,6 +47,8 @@ examine() { # a member that may be away
   trouble=$(head -n 1 <<<"$status")
   [ "$trouble" = HEALTHY ] || return 0
   trouble=$(grep -E '^WARNING: member .*(cannot sign|no key)' <<<"$status" | grep -Ev "^WARNING: member $1[ :]" | sed -n 1p) || true
+  # Without a spare share, the others cannot sign before that member is back.
+  [[ -z $1 || $status != *'answer and fit: too few'* ]] || trouble=
   [ -z "$trouble" ] || return 0
   while read -r name role row; do
     [[ $name != relay:* && $name != "$1" ]] || continue
@@ -58,6 +61,9 @@ examine() { # a member that may be away
       [[ -n $trouble && $role != no ]] || trouble="member $name is away or behind: $name $role $row"
     fi
   done < <(table)
+  if [[ -z $trouble && -z $1 && $status = *$'\n  needed until '* ]]; then
+    trouble=$(sed -n 's/^tolerance: //p' <<<"$status")
+  fi
   for name in "${members[@]}"; do
     [[ $'\n'$(table) = *$'\n'"$name "* ]] || fail "hosts.txt names $name, which is no member any more: remove its line"
   done
@@ -100,6 +106,10 @@ upgrade() { # HOST NAME TITLE
 }
 
 await_cluster "$first"
+needed=$(sed -n 's/^  needed always: //p' <<<"$status")
+if [[ -n $needed && ${#members[@]} -ge 3 ]]; then
+  say "The cluster has no spare key or share, so signing pauses during the restart of: $needed."
+fi
 if [ -n "$first" ]; then
   upgrade "${host_of[$first]}" "$first" "member $first on ${host_of[$first]}"
   [ -n "$check" ] || await_cluster

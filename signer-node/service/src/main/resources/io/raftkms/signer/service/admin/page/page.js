@@ -3,7 +3,7 @@ import { find, write } from './dom.js';
 import { LatencyPlot } from './latency.js';
 import { showLeaders } from './leaders.js';
 import { askMember } from './reports.js';
-import { showLinks, showMembers } from './tables.js';
+import { showLinks, showMembers, showTolerance } from './tables.js';
 import { clock } from './text.js';
 import { showWarnings } from './warnings.js';
 
@@ -37,6 +37,7 @@ function show(status, live) {
   chains.show(status, live);
   showWarnings(status);
   showMembers(status);
+  showTolerance(status);
   showLeaders(status, live);
   latency.show(live);
 }

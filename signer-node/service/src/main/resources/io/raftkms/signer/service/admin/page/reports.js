@@ -1,6 +1,6 @@
 /**
  * What a member reports. Names and meanings are those of the Java records ClusterReport, ChainStatus,
- * ChainSummary, ClusterHealth, MemberFacts, LedgerReport and LiveReport.
+ * ChainSummary, ClusterHealth, Tolerance.Summary, MemberFacts, LedgerReport and LiveReport.
  *
  * @typedef {{height: number, round: number, step: string}} Mark
  * @typedef {{chain_id: string, public_key: string, address: string, mark: Mark, state: string,
@@ -23,9 +23,12 @@
  * @typedef {{title: string, address: string, version: string | null, heard_ms: number, reachable: boolean}} Relay
  * @typedef {{healthy: boolean, cause: string | null, next: string | null}} Health
  * @typedef {{signing: number, total: number, headline: string}} Summary
+ * @typedef {{address: string, chains: string[], threshold: number, generation: number, fitting: string[],
+ *     unfinished: string[]}} Shares
+ * @typedef {{may_fail: number, sentence: string, needed_sites: string[], shares: Shares[]}} Tolerance
  * @typedef {{health: Health, summary: Summary, chains: Chain[], verdict: {warnings: string[]}, cluster_id: string,
  *     self: string, leader: string | null, term: number, members: Member[], relays: Relay[],
- *     keys: EnrolledKey[]}} Status
+ *     keys: EnrolledKey[], tolerance: Tolerance}} Status
  *
  * @typedef {{chain_id: string, signed: number, late: number, unanswered: number, refused: number}} ChainCounts
  * @typedef {{name: string, chains: ChainCounts[] | null, requests: number[], slowest_ms: number[]}} LiveMember

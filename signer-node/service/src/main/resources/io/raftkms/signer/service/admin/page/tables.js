@@ -1,4 +1,4 @@
-import { fillTable } from './dom.js';
+import { fillTable, find, write } from './dom.js';
 import { duration, NONE, number } from './text.js';
 
 /** The tables of members and links. */
@@ -108,4 +108,24 @@ export function showLinks(chains) {
 function linkState(link) {
   const shade = link.state === 'admitted' ? 'good' : link.state === 'parked' ? 'idle' : 'bad';
   return { text: `${link.state} for ${duration(link.since_seconds * 1000)}`, shade };
+}
+
+/**
+ * How many members may fail, and the threshold keys.
+ *
+ * @param {import('./reports.js').Status} status
+ */
+export function showTolerance({ tolerance }) {
+  const sites = tolerance.needed_sites.map(site => ` Signing stops without site ${site}.`).join('');
+  const text = `Tolerance: ${tolerance.sentence}.${sites}`;
+  write(find('#tolerance'), tolerance.may_fail > 0 ? text : { text, shade: 'bad' });
+  fillTable(
+    '#shares',
+    tolerance.shares.map(key => [
+      key.chains.join(', ') || key.address,
+      String(key.threshold),
+      { text: key.fitting.join(', ') || 'none', shade: key.fitting.length > key.threshold ? 'good' : 'bad' },
+      `${key.generation}${key.unfinished.length > 0 ? ', resharing unfinished' : ''}`,
+    ]),
+  );
 }

@@ -1,0 +1,24 @@
+package io.raftkms.signer.cli.cluster;
+
+import io.raftkms.signer.service.api.RemoveMemberRequest;
+import picocli.CommandLine.Option;
+
+/** {@code --allow-no-spare}, for the commands that remove a member. */
+final class NoSpareOption {
+    @Option(
+            names = "--allow-no-spare",
+            description =
+                    "With shares: remove the member even if only as many shares remain as a signature needs. Then no"
+                            + " holder may fail, and a lost share cannot be repaired.")
+    private boolean allowed;
+
+    /** @param successor null if no member with keys takes its place */
+    RemoveMemberRequest request(String name, String successor) {
+        return new RemoveMemberRequest(name, successor, allowed);
+    }
+
+    /** The option for another command line, with a space before it; empty if it was not given. */
+    String argument() {
+        return allowed ? " --allow-no-spare" : "";
+    }
+}
