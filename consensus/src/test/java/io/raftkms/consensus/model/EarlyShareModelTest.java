@@ -1,11 +1,11 @@
 package io.raftkms.consensus.model;
 
-import static io.raftkms.consensus.model.EarlyShares.Option.ALL_CRASH;
-import static io.raftkms.consensus.model.EarlyShares.Option.GUESSES;
-import static io.raftkms.consensus.model.EarlyShares.Option.LEADERS_CRASH;
-import static io.raftkms.consensus.model.EarlyShares.Option.NO_VOTE_LOST;
-import static io.raftkms.consensus.model.EarlyShares.Option.NO_VOTE_LOST_WITH_ONE_DOWN;
-import static io.raftkms.consensus.model.EarlyShares.Option.UNPROVEN;
+import static io.raftkms.consensus.model.EarlySharePart.Option.ALL_CRASH;
+import static io.raftkms.consensus.model.EarlySharePart.Option.GUESSES;
+import static io.raftkms.consensus.model.EarlySharePart.Option.LEADERS_CRASH;
+import static io.raftkms.consensus.model.EarlySharePart.Option.NO_VOTE_LOST;
+import static io.raftkms.consensus.model.EarlySharePart.Option.NO_VOTE_LOST_WITH_ONE_DOWN;
+import static io.raftkms.consensus.model.EarlySharePart.Option.UNPROVEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -23,76 +23,76 @@ class EarlyShareModelTest {
     private static final String LOST = "A vote is lost";
     private static final String TWICE = "S1: signed twice";
 
-    static Stream<EarlyShares> parts() {
+    static Stream<EarlySharePart> parts() {
         return Stream.of(
-                EarlyShares.of(2, 3, 1, 3, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlyShares.of(2, 3, 2, 2, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlyShares.of(2, 3, 2, 2, UNPROVEN, GUESSES, LEADERS_CRASH, NO_VOTE_LOST),
-                EarlyShares.of(3, 4, 2, 1, ALL_CRASH),
-                EarlyShares.of(3, 4, 2, 2, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlyShares.of(3, 4, 2, 2, LEADERS_CRASH, NO_VOTE_LOST),
-                EarlyShares.of(4, 5, 2, 1, NO_VOTE_LOST));
+                EarlySharePart.of(2, 3, 1, 3, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(2, 3, 2, 2, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(2, 3, 2, 2, UNPROVEN, GUESSES, LEADERS_CRASH, NO_VOTE_LOST),
+                EarlySharePart.of(3, 4, 2, 1, ALL_CRASH),
+                EarlySharePart.of(3, 4, 2, 2, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(3, 4, 2, 2, LEADERS_CRASH, NO_VOTE_LOST),
+                EarlySharePart.of(4, 5, 2, 1, NO_VOTE_LOST));
     }
 
     @ParameterizedTest
     @MethodSource("parts")
-    void honestMembersKeepThePromises(EarlyShares part) {
+    void honestMembersKeepThePromises(EarlySharePart part) {
         assertHolds(explore(part));
     }
 
     static Stream<Arguments> removals() {
-        EarlyShares weak = EarlyShares.of(2, 3, 1, 3, GUESSES, NO_VOTE_LOST_WITH_ONE_DOWN);
+        EarlySharePart low = EarlySharePart.of(2, 3, 1, 3, GUESSES, NO_VOTE_LOST_WITH_ONE_DOWN);
         return Stream.of(
-                arguments(Safeguard.OWN_SHARE_AFTER_COMMIT, weak, "early share", "S2"),
-                arguments(Safeguard.OWN_SHARE_AFTER_REQUEST, weak, "returns its guess", TWICE),
-                arguments(Safeguard.SIGNED_GUESS_NOT_RETURNED, weak, "returns its guess", "S2"),
-                arguments(Safeguard.NOT_RECORDED_IF_WEAK, weak, "returns its guess", LOST),
+                arguments(Safeguard.OWN_SHARE_AFTER_COMMIT, low, "early share", "S2"),
+                arguments(Safeguard.OWN_SHARE_AFTER_REQUEST, low, "returns its guess", TWICE),
+                arguments(Safeguard.SIGNED_GUESS_NOT_RETURNED, low, "returns its guess", "S2"),
+                arguments(Safeguard.NOT_RECORDED_IF_LOW, low, "returns its guess", LOST),
                 arguments(
-                        Safeguard.NO_GUESS_IF_STRONG,
-                        EarlyShares.of(3, 4, 1, 3, GUESSES, NO_VOTE_LOST),
+                        Safeguard.NO_GUESS_IF_HIGH,
+                        EarlySharePart.of(3, 4, 1, 3, GUESSES, NO_VOTE_LOST),
                         "returns its guess",
                         LOST),
                 arguments(
                         Safeguard.ENTRY_IN_PARTNERS_LOG,
-                        EarlyShares.of(3, 4, 2, 1, NO_VOTE_LOST),
+                        EarlySharePart.of(3, 4, 2, 1, NO_VOTE_LOST),
                         "leads in term 2",
                         LOST));
     }
 
     @ParameterizedTest
     @MethodSource("removals")
-    void aPromiseBreaksWithoutTheSafeguard(Safeguard removed, EarlyShares part, String step, String promise) {
+    void aPromiseBreaksWithoutTheSafeguard(Safeguard removed, EarlySharePart part, String step, String promise) {
         assertBreaks(explore(part, removed), step, promise);
     }
 
-    static Stream<EarlyShares> lostVotes() {
+    static Stream<EarlySharePart> lostVotes() {
         return Stream.of(
-                EarlyShares.of(3, 4, 2, 1, ALL_CRASH, NO_VOTE_LOST),
-                EarlyShares.of(3, 4, 2, 1, LEADERS_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlyShares.of(4, 5, 2, 1, NO_VOTE_LOST_WITH_ONE_DOWN),
-                EarlyShares.of(4, 5, 2, 1, LEADERS_CRASH, NO_VOTE_LOST));
+                EarlySharePart.of(3, 4, 2, 1, ALL_CRASH, NO_VOTE_LOST),
+                EarlySharePart.of(3, 4, 2, 1, LEADERS_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(4, 5, 2, 1, NO_VOTE_LOST_WITH_ONE_DOWN),
+                EarlySharePart.of(4, 5, 2, 1, LEADERS_CRASH, NO_VOTE_LOST));
     }
 
     @ParameterizedTest
     @MethodSource("lostVotes")
-    void aStrongThresholdCanLoseTheVoteOfAnOverwrittenEntry(EarlyShares part) {
+    void aHighThresholdCanLoseTheVoteOfAnOverwrittenEntry(EarlySharePart part) {
         assertBreaks(explore(part), "early share", "overwrites", LOST);
     }
 
     @ParameterizedTest
     @CsvSource({"3, 4", "4, 5"})
-    void aStrongThresholdStopsAnIntruderWhoLeads(int threshold, int holders) {
+    void aHighThresholdStopsAnIntruderWhoLeads(int threshold, int holders) {
         assertHolds(intrude(threshold, holders, Event.STOPPED_HOLDER_REPLACED));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "RECORDED_IF_STRONG, early share",
-        "NO_GUESS_IF_STRONG, the guess",
+        "RECORDED_IF_HIGH, early share",
+        "NO_GUESS_IF_HIGH, the guess",
         "PROVEN_HOLDERS_COUNTED, early share",
         "RECORD_OUTWEIGHS_LEDGER, applies",
         "RECORD_OUTWEIGHS_LOG, early share",
-        "EARLY_SHARES_IN_FLOOR, e replaces b"
+        "EARLY_SHARES_TAKEN_OVER, e replaces b"
     })
     void theIntruderSignsTwiceWithoutTheSafeguard(Safeguard removed, String step) {
         assertBreaks(intrude(3, 4, Event.STOPPED_HOLDER_REPLACED, removed), step, TWICE);
@@ -109,7 +109,7 @@ class EarlyShareModelTest {
         assertBreaks(intrude(threshold, holders, event), step, TWICE);
     }
 
-    private static Explored explore(EarlyShares part, Safeguard... removed) {
+    private static Explored explore(EarlySharePart part, Safeguard... removed) {
         return run(part + " without " + Set.of(removed), new EarlyShareSpec(part, Set.of(removed)));
     }
 

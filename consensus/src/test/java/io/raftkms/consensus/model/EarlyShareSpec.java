@@ -2,8 +2,8 @@ package io.raftkms.consensus.model;
 
 import static io.raftkms.consensus.model.ClusterState.name;
 
+import io.raftkms.consensus.model.EarlySharePart.Option;
 import io.raftkms.consensus.model.EarlyShareState.Member;
-import io.raftkms.consensus.model.EarlyShares.Option;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,20 +19,20 @@ import java.util.function.Predicate;
 final class EarlyShareSpec implements Spec<EarlyShareState> {
     private static final List<Wish> WISHES = List.of(Wish.A_AT_1, Wish.B_AT_1);
 
-    private final EarlyShares part;
+    private final EarlySharePart part;
     private final Setup setup;
     private final Logs logs;
     private final int majority;
-    private final boolean weak;
+    private final boolean low;
     /** For each log, the run whose guess is open at its end; 0 if none. A leader's run is its term. */
     private final Cached guesser;
 
-    EarlyShareSpec(EarlyShares part, Set<Safeguard> removed) {
+    EarlyShareSpec(EarlySharePart part, Set<Safeguard> removed) {
         this.part = part;
         this.setup = part.setup(removed);
         this.logs = setup.logs;
         this.majority = part.members() / 2 + 1;
-        this.weak = EarlyShares.isWeak(part.threshold(), part.members()) && !part.has(Option.UNPROVEN);
+        this.low = EarlySharePart.isLow(part.threshold(), part.members()) && !part.has(Option.UNPROVEN);
         this.guesser = new Cached(log -> setup.ledgers
                 .guessAt(setup.ledgerAt(log), Wish.A_AT_1)
                 .map(guess -> (int) guess.run())
@@ -209,13 +209,13 @@ final class EarlyShareSpec implements Spec<EarlyShareState> {
                 || !hasCalled(leader, wish)
                 || !allows(partner, wish)
                 || hasEarlyShares(from, leader, wish)
-                || (guesser.of(log) != 0 && !weak && setup.has(Safeguard.NO_GUESS_IF_STRONG))) {
+                || (guesser.of(log) != 0 && !low && setup.has(Safeguard.NO_GUESS_IF_HIGH))) {
             return;
         }
         EarlyShareState next = from.copy();
         Member giver = next.edit(p);
         giver.gave |= session(leader, wish);
-        if (!weak || !setup.has(Safeguard.NOT_RECORDED_IF_WEAK)) {
+        if (!low || !setup.has(Safeguard.NOT_RECORDED_IF_LOW)) {
             giver.recorded = wish.bit();
         }
         to.take(() -> name(p) + " gives " + name(l) + " an early share of " + wish, next);

@@ -29,11 +29,11 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
     /**
      * An honest member.
      *
-     * @param recorded the bit of the wish whose hash it has recorded; 0 if none
-     * @param closed whether its floor has reached the position
+     * @param recorded the bit of the wish whose hash it has recorded; 0 if none, and both bits if it refuses both
+     * @param applied whether it has applied a reservation at the position
      * @param gave the wishes for which it has given a share; two bits for each generation
      */
-    private record Partner(int recorded, boolean closed, int gave) {}
+    private record Partner(int recorded, boolean applied, int gave) {}
 
     /** The honest members; the last one is the newcomer. */
     static final class State {
@@ -98,7 +98,7 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
 
     private void call(State from, int p, Wish wish, int generation, Steps<State> to) {
         Partner partner = from.partners[p];
-        boolean allowed = partner.recorded == wish.bit() || (partner.recorded == 0 && !partner.closed);
+        boolean allowed = partner.recorded == wish.bit() || partner.recorded == 0;
         int gave = partner.gave | wish.bit() << 2 * generation;
         if (allowed || !has(Safeguard.RECORD_OUTWEIGHS_LEDGER)) {
             to.take(
@@ -109,15 +109,15 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
             return;
         }
         int inventedVoters = has(Safeguard.PROVEN_HOLDERS_COUNTED) ? 0 : threshold;
-        boolean weak = EarlyShares.isWeak(threshold, holders + inventedVoters);
-        int recorded = weak || !has(Safeguard.RECORDED_IF_STRONG) ? partner.recorded : wish.bit();
+        boolean low = EarlySharePart.isLow(threshold, holders + inventedVoters);
+        int recorded = low || !has(Safeguard.RECORDED_IF_HIGH) ? partner.recorded : wish.bit();
         to.take(
                 () -> name(p) + " gives an early share of " + wish,
-                from.with(p, new Partner(recorded, partner.closed, gave)));
-        if (weak || !has(Safeguard.NO_GUESS_IF_STRONG)) {
+                from.with(p, new Partner(recorded, partner.applied, gave)));
+        if (low || !has(Safeguard.NO_GUESS_IF_HIGH)) {
             to.take(
                     () -> name(p) + " gives a share of the guess of " + wish,
-                    from.with(p, new Partner(partner.recorded, partner.closed, gave)));
+                    from.with(p, new Partner(partner.recorded, partner.applied, gave)));
         }
     }
 
@@ -130,22 +130,17 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
         return state.with(0, new Partner(0, false, state.partners[0].gave & signed));
     }
 
-    /** The intruder is a dealer and reports no position. The other dealers are any remaining holders. */
+    /** The newcomer refuses whatever a remaining holder refuses. The intruder reports an empty record. */
     private void replace(State from, Steps<State> to) {
-        for (int dealers = 0; dealers < 1 << newcomer; dealers += 2) {
-            if (Integer.bitCount(dealers) != threshold - 1) {
-                continue;
+        int recorded = 0;
+        for (int p = 1; p < newcomer; p++) {
+            if (from.partners[p].applied || has(Safeguard.EARLY_SHARES_TAKEN_OVER)) {
+                recorded |= from.partners[p].recorded;
             }
-            boolean closed = false;
-            for (int p = 1; p < newcomer; p++) {
-                Partner dealer = from.partners[p];
-                closed |= (dealers >> p & 1) != 0
-                        && (dealer.closed || (dealer.recorded != 0 && has(Safeguard.EARLY_SHARES_IN_FLOOR)));
-            }
-            to.take(
-                    () -> name(newcomer) + " replaces b, and takes its floor from the dealers",
-                    new State(from.with(newcomer, new Partner(0, closed, 0)).partners, true));
         }
+        to.take(
+                () -> name(newcomer) + " replaces b, and takes over the records of the holders",
+                new State(from.with(newcomer, new Partner(recorded, false, 0)).partners, true));
     }
 
     @Override
@@ -168,7 +163,7 @@ final class IntruderSpec implements Spec<IntruderSpec.State> {
         to.clear();
         for (Partner partner : state.partners) {
             to.put(partner.recorded);
-            to.put(partner.closed ? 1 : 0);
+            to.put(partner.applied ? 1 : 0);
             to.put(partner.gave);
         }
         to.put(state.replaced ? 1 : 0);

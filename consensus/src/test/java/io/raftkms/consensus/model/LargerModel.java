@@ -1,11 +1,11 @@
 package io.raftkms.consensus.model;
 
-import static io.raftkms.consensus.model.EarlyShares.Option.ALL_CRASH;
-import static io.raftkms.consensus.model.EarlyShares.Option.GUESSES;
-import static io.raftkms.consensus.model.EarlyShares.Option.NO_VOTE_LOST_WITH_ONE_DOWN;
-import static io.raftkms.consensus.model.Resharing.Fault.LIAR;
-import static io.raftkms.consensus.model.Resharing.Fault.LOSS;
-import static io.raftkms.consensus.model.Resharing.Fault.NONE;
+import static io.raftkms.consensus.model.EarlySharePart.Option.ALL_CRASH;
+import static io.raftkms.consensus.model.EarlySharePart.Option.GUESSES;
+import static io.raftkms.consensus.model.EarlySharePart.Option.NO_VOTE_LOST_WITH_ONE_DOWN;
+import static io.raftkms.consensus.model.ResharingPart.Fault.LIAR;
+import static io.raftkms.consensus.model.ResharingPart.Fault.LOSS;
+import static io.raftkms.consensus.model.ResharingPart.Fault.NONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
@@ -40,18 +40,18 @@ class LargerModel {
             new Part(Parts::disksRestored, 2, 3),
             new Part((terms, entries) -> Parts.disksRestored(terms, entries).crashes(2), 2, 2));
 
-    private static final List<Resharing> RESHARINGS = List.of(
-            Resharing.noSpare(NONE, 6),
-            Resharing.refresh(LIAR, 6),
-            Resharing.refresh(LOSS, 3),
-            Resharing.overlap(LOSS, 3),
-            Resharing.replacement(LOSS, 3),
-            Resharing.raise(LIAR, 4),
-            Resharing.raise(LOSS, 2),
-            Resharing.raiseAgainstRefresh(LIAR, 4),
-            Resharing.lower(LOSS, 3));
+    private static final List<ResharingPart> RESHARINGS = List.of(
+            ResharingPart.noSpare(NONE, 6),
+            ResharingPart.refresh(LIAR, 6),
+            ResharingPart.refresh(LOSS, 3),
+            ResharingPart.overlap(LOSS, 3),
+            ResharingPart.replacement(LOSS, 3),
+            ResharingPart.raise(LIAR, 4),
+            ResharingPart.raise(LOSS, 2),
+            ResharingPart.raiseAgainstRefresh(LIAR, 4),
+            ResharingPart.lower(LOSS, 3));
 
-    private static final List<EarlyShares> EARLY_SHARES = List.of(
+    private static final List<EarlySharePart> EARLY_SHARES = List.of(
             early(2, 3, 2, 3, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
             early(3, 5, 2, 1, GUESSES, ALL_CRASH, NO_VOTE_LOST_WITH_ONE_DOWN),
             early(3, 4, 2, 2, GUESSES, ALL_CRASH),
@@ -86,12 +86,12 @@ class LargerModel {
         if ("formation".startsWith(ONLY)) {
             formation("formation, late answers, one disk lost", 1, true);
         }
-        for (Resharing part : RESHARINGS) {
+        for (ResharingPart part : RESHARINGS) {
             if (part.toString().startsWith(ONLY)) {
                 row(part.toString(), "", new Search<>(new ResharingSpec(part, Set.of()), MOST_STATES).run());
             }
         }
-        for (EarlyShares part : EARLY_SHARES) {
+        for (EarlySharePart part : EARLY_SHARES) {
             if (part.name().startsWith(ONLY)) {
                 row(
                         part.name(),
@@ -101,9 +101,9 @@ class LargerModel {
         }
     }
 
-    private static EarlyShares early(
-            int threshold, int members, int terms, int entries, EarlyShares.Option... options) {
-        return EarlyShares.of(
+    private static EarlySharePart early(
+            int threshold, int members, int terms, int entries, EarlySharePart.Option... options) {
+        return EarlySharePart.of(
                 threshold, members, TERMS == 0 ? terms : TERMS, ENTRIES == 0 ? entries : ENTRIES, options);
     }
 

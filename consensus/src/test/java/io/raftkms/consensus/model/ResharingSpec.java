@@ -2,8 +2,8 @@ package io.raftkms.consensus.model;
 
 import static io.raftkms.consensus.model.ClusterState.name;
 
-import io.raftkms.consensus.model.Resharing.Fault;
-import io.raftkms.consensus.model.Resharing.Generation;
+import io.raftkms.consensus.model.ResharingPart.Fault;
+import io.raftkms.consensus.model.ResharingPart.Generation;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -22,7 +22,7 @@ final class ResharingSpec implements Spec<ResharingSpec.State> {
     private static final int LIAR = 2;
 
     /**
-     * One member. A generation is named by its place in {@link Resharing#generations}.
+     * One member. A generation is named by its place in {@link ResharingPart#generations}.
      *
      * @param shares the generations in its file, as bits
      * @param subject the generation that its running clean-up settles or drops
@@ -77,7 +77,7 @@ final class ResharingSpec implements Spec<ResharingSpec.State> {
     /** The lying member, as a bit. It needs no state, because it agrees to every deletion. */
     private final int liar;
 
-    ResharingSpec(Resharing part, Set<Safeguard> removed) {
+    ResharingSpec(ResharingPart part, Set<Safeguard> removed) {
         this.fault = part.fault();
         this.generations = part.generations().toArray(Generation[]::new);
         this.members = part.members();

@@ -65,56 +65,56 @@ enum Safeguard {
     COUNT_CONFIRMED,
 
     // Resharing.
-    /** A dealer gives parts only for the whole plan that it has prepared. */
+    /** A dealer gives parts only for the whole plan that it has prepared. Resharing. */
     WHOLE_PLAN_COMPARED,
-    /** A member stores a generation only if its number is above the member's newest. */
+    /** A member stores a generation only if its number is above the member's newest. Resharing. */
     NUMBER_RISES,
-    /** A newcomer keeps the shares that it has, like every other receiver. */
+    /** A newcomer keeps the shares that it has, like every other receiver. Resharing. */
     NEWCOMER_STORES_BESIDE,
-    /** A clean-up notes the member's own shares before it asks the others. */
+    /** A clean-up notes the member's own shares before it asks the others. Resharing. */
     NOTED_BEFORE_ASKING,
-    /** A clean-up deletes nothing if the member's own shares have changed since. */
+    /** A clean-up deletes nothing if the member's own shares have changed since. Resharing. */
     OWN_SHARES_UNCHANGED,
-    /** Settling needs one member more than the threshold. */
+    /** Settling needs one member more than the threshold. ShareCleanUp. */
     SPARE_COUNTED,
-    /** Settling uses the threshold of the new generation. */
+    /** Settling uses the threshold of the new generation. ShareCleanUp. */
     THRESHOLD_OF_GENERATION,
-    /** Settling counts only shares that fit, not equal numbers. */
+    /** Settling counts only shares that fit, not equal numbers. ShareCleanUp. */
     ONLY_FITTING_COUNTED,
-    /** Settling counts only members that have no newer generation. */
+    /** Settling counts only members that have no newer generation. ShareCleanUp. */
     ONLY_NEWEST_COUNTED,
-    /** A member drops the generations of failed attempts. */
+    /** A member drops the generations of failed attempts. ShareCleanUp. */
     FAILED_ATTEMPTS_DROPPED,
-    /** Dropping a generation needs an answer from each of its receivers. */
+    /** Dropping a generation needs an answer from each of its receivers. ShareCleanUp. */
     EVERY_RECEIVER_ANSWERS,
-    /** A member does not drop its newest generation. */
+    /** A member does not drop its newest generation. ShareCleanUp. */
     OWN_NEWEST_KEPT,
-    /** A member does not drop its oldest generation. */
+    /** A member does not drop its oldest generation. ShareCleanUp. */
     OWN_OLDEST_KEPT,
-    /** A member does not drop another receiver's newest generation. */
+    /** A member does not drop another receiver's newest generation. ShareCleanUp. */
     OTHERS_NEWEST_KEPT,
-    /** A member does not drop another receiver's oldest generation. */
+    /** A member does not drop another receiver's oldest generation. ShareCleanUp. */
     OTHERS_OLDEST_KEPT,
 
     // Signature shares.
-    /** The leader adds its own share only after the entry is committed and applied. */
+    /** The leader adds its own share only after the entry is committed and applied. JointSigning. */
     OWN_SHARE_AFTER_COMMIT,
-    /** The leader adds its own share to a guess only when the node asks for that vote. */
+    /** The leader adds its own share to a guess only when the node asks for that vote. JointSigning. */
     OWN_SHARE_AFTER_REQUEST,
-    /** A partner gives an early share only for an entry in its own log. */
+    /** A partner gives an early share only for an entry in its own log. ShareRule. */
     ENTRY_IN_PARTNERS_LOG,
-    /** With a weak threshold, an early share does not bind the partner. */
-    NOT_RECORDED_IF_WEAK,
-    /** With a strong threshold, a partner records the hash before it gives an early share. */
-    RECORDED_IF_STRONG,
-    /** With a strong threshold, a partner gives no share for a guess. */
-    NO_GUESS_IF_STRONG,
-    /** Only proven shares make a threshold weak; the number of voters does not. */
+    /** With a low threshold, an early share does not bind the partner. ShareRule. */
+    NOT_RECORDED_IF_LOW,
+    /** With a high threshold, a partner records the hash before it gives an early share. ShareRule. */
+    RECORDED_IF_HIGH,
+    /** With a high threshold, a partner gives no share for a guess. ShareRule. */
+    NO_GUESS_IF_HIGH,
+    /** Only proven shares make a threshold low; the number of voters does not. ProvenHolders. */
     PROVEN_HOLDERS_COUNTED,
-    /** A partner refuses an applied reservation that contradicts its record. */
+    /** A partner refuses an applied reservation that contradicts its record. GivenShares. */
     RECORD_OUTWEIGHS_LEDGER,
-    /** A partner refuses an early share that contradicts its record. */
+    /** A partner refuses an early share that contradicts its record. GivenShares. */
     RECORD_OUTWEIGHS_LOG,
-    /** The floor that a dealer gives a newcomer covers the dealer's early shares. */
-    EARLY_SHARES_IN_FLOOR
+    /** The records that a newcomer takes over include early shares. GivenShares. */
+    EARLY_SHARES_TAKEN_OVER
 }

@@ -9,7 +9,7 @@ import java.util.Set;
  * @param terms the highest Raft term; leaders guess only in the first {@link Setup#RUNS} terms
  * @param entries the highest log index
  */
-record EarlyShares(int threshold, int members, int terms, int entries, List<Option> options) {
+record EarlySharePart(int threshold, int members, int terms, int entries, List<Option> options) {
     /** Additional events and promises. */
     enum Option {
         GUESSES,
@@ -17,7 +17,7 @@ record EarlyShares(int threshold, int members, int terms, int entries, List<Opti
         LEADERS_CRASH,
         /** All members crash, any number of times. */
         ALL_CRASH,
-        /** The members have not seen that their threshold is weak, and act as if it were strong. */
+        /** The members have not seen that their threshold is low, and act as if it were high. */
         UNPROVEN,
         /** Promises that the leader can sign each reserved vote if all members run. */
         NO_VOTE_LOST,
@@ -25,12 +25,12 @@ record EarlyShares(int threshold, int members, int terms, int entries, List<Opti
         NO_VOTE_LOST_WITH_ONE_DOWN
     }
 
-    static EarlyShares of(int threshold, int members, int terms, int entries, Option... options) {
-        return new EarlyShares(threshold, members, terms, entries, List.of(options));
+    static EarlySharePart of(int threshold, int members, int terms, int entries, Option... options) {
+        return new EarlySharePart(threshold, members, terms, entries, List.of(options));
     }
 
     /** True if a lying leader can find two sets of partners that have no member in common. */
-    static boolean isWeak(int threshold, int holders) {
+    static boolean isLow(int threshold, int holders) {
         return holders >= 2 * threshold - 1;
     }
 

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param generations the generation that exists at first, then one for each attempt, in the order of their numbers
  */
-record Resharing(String name, Fault fault, List<Generation> generations) {
+record ResharingPart(String name, Fault fault, List<Generation> generations) {
     /** What can happen in addition to crashes. */
     enum Fault {
         NONE,
@@ -30,11 +30,11 @@ record Resharing(String name, Fault fault, List<Generation> generations) {
         }
     }
 
-    static Resharing refresh(Fault fault, int attempts) {
+    static ResharingPart refresh(Fault fault, int attempts) {
         return from("refresh of 2 of 3", fault, 2, "abc").then(attempts, 2, "abc");
     }
 
-    static Resharing overlap(Fault fault, int attempts) {
+    static ResharingPart overlap(Fault fault, int attempts) {
         return from("two attempts with one number", fault, 2, "abc")
                 .then(1, 2, "abc")
                 .rival(2, "abc")
@@ -42,40 +42,40 @@ record Resharing(String name, Fault fault, List<Generation> generations) {
     }
 
     /** Member d takes the place of b. */
-    static Resharing replacement(Fault fault, int attempts) {
+    static ResharingPart replacement(Fault fault, int attempts) {
         return from("a holder is replaced", fault, 2, "abc").then(attempts, 2, "acd");
     }
 
-    static Resharing raise(Fault fault, int attempts) {
+    static ResharingPart raise(Fault fault, int attempts) {
         return from("2 of 3 to 3 of 4", fault, 2, "abc").then(attempts, 3, "abcd");
     }
 
-    static Resharing raiseAgainstRefresh(Fault fault, int attempts) {
+    static ResharingPart raiseAgainstRefresh(Fault fault, int attempts) {
         return from("2 of 3 to 3 of 4 against a refresh", fault, 2, "abc")
                 .then(1, 3, "abcd")
                 .then(1, 2, "abc")
                 .then(attempts - 2, 3, "abcd");
     }
 
-    static Resharing lower(Fault fault, int attempts) {
+    static ResharingPart lower(Fault fault, int attempts) {
         return from("3 of 4 to 2 of 3", fault, 3, "abcd").then(attempts, 2, "abc");
     }
 
-    static Resharing noSpare(Fault fault, int attempts) {
+    static ResharingPart noSpare(Fault fault, int attempts) {
         return from("2 of 3 to 2 of 2", fault, 2, "abc").then(attempts, 2, "ac");
     }
 
-    private static Resharing from(String name, Fault fault, int threshold, String holders) {
-        return new Resharing(name, fault, List.of()).with(0, threshold, holders);
+    private static ResharingPart from(String name, Fault fault, int threshold, String holders) {
+        return new ResharingPart(name, fault, List.of()).with(0, threshold, holders);
     }
 
-    private Resharing then(int attempts, int threshold, String receivers) {
+    private ResharingPart then(int attempts, int threshold, String receivers) {
         return attempts == 0
                 ? this
                 : with(lastNumber() + 1, threshold, receivers).then(attempts - 1, threshold, receivers);
     }
 
-    private Resharing rival(int threshold, String receivers) {
+    private ResharingPart rival(int threshold, String receivers) {
         return with(lastNumber(), threshold, receivers);
     }
 
@@ -83,13 +83,13 @@ record Resharing(String name, Fault fault, List<Generation> generations) {
         return generations.get(generations.size() - 1).number();
     }
 
-    private Resharing with(int number, int threshold, String receivers) {
+    private ResharingPart with(int number, int threshold, String receivers) {
         List<Generation> all = new ArrayList<>(generations);
         all.add(new Generation(
                 number,
                 threshold,
                 receivers.chars().map(letter -> 1 << (letter - 'a')).sum()));
-        return new Resharing(name, fault, List.copyOf(all));
+        return new ResharingPart(name, fault, List.copyOf(all));
     }
 
     int members() {
