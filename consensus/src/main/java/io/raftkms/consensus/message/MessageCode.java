@@ -282,9 +282,21 @@ public enum MessageCode {
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
-            "Shares not refreshed or repaired",
-            "A refresh or repair did not begin, or did not end. The shares from before still sign.",
-            "Mend what the message names, and repeat the command."),
+            "Resharing not finished",
+            "A refresh, repair or resharing did not begin, or did not finish. The shares from before still sign.",
+            "Fix what the message names, and repeat the command."),
+    SHARE_OF_REMOVED_MEMBER(
+            1227,
+            ExitCode.KEY,
+            "Share of a removed member still fits",
+            "A member was removed, and the others have not refreshed their shares since. They do that by themselves if all of them run, can write their share files, and are more than the threshold.",
+            "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the removed member's disk."),
+    SHARE_UNSAVED(
+            1228,
+            ExitCode.KEY,
+            "Share is only in memory",
+            "A share file was deleted or replaced while the member ran. The member writes a deleted file back, but never overwrites another file.",
+            "Do not restart the member while the status shows this warning. Make the directory writable, or move the other file away. If you replaced the file on purpose, run `raftkms reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,

@@ -68,6 +68,11 @@ public record DataDirectory(Path root) {
         return root.resolve("given-shares");
     }
 
+    /** The directory that says which members got a share of each generation of a threshold key. */
+    public Path shareHolders() {
+        return root.resolve("share-holders");
+    }
+
     public Path drained() {
         return root.resolve("drained");
     }

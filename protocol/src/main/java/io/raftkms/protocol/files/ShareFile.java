@@ -20,19 +20,29 @@ import java.util.Optional;
 
 /**
  * The file of {@code [[providers.threshold]]}, as JSON. It has one member's share of a key; two or more generations of it
- * while a refresh is not finished; and none if the member waits for a repair.
+ * while a resharing is not finished; and none if the member waits for a repair.
  *
  * <p>The field {@code secret} is base64. For each share it has the generation (8 bytes, big-endian), the length of the
  * value (1 byte) and the value; then the SHA-256 of the other fields and these bytes. If the field {@code salt} is there,
  * all that is encrypted with ChaCha20-Poly1305 behind a nonce of 12 bytes, and scrypt (N=16384, r=8, p=1) makes the key.
  *
+ * <p>Version 2 exists only while the threshold changes: each generation is followed by its own threshold (1 byte). All other
+ * files have version 1, which every release opens.
+ *
+ * @param threshold of the newest generation
  * @param index 0 if the file has no share
  * @param salt empty if the file is not encrypted
  */
 public record ShareFile(
-        ConsensusPublicKey publicKey, int threshold, int index, Optional<ByteString> salt, ByteString secret) {
+        int version,
+        ConsensusPublicKey publicKey,
+        int threshold,
+        int index,
+        Optional<ByteString> salt,
+        ByteString secret) {
     private static final String FORMAT = "raftkms-key-share";
-    private static final int VERSION = 1;
+    private static final int ONE_THRESHOLD = 1;
+    private static final int SEVERAL_THRESHOLDS = 2;
     static final int NONCE_BYTES = 12;
 
     /** Whether the content of a file is a share file, damaged or not. */
@@ -43,7 +53,8 @@ public record ShareFile(
     /**
      * Makes a file.
      *
-     * @param shares of this key and threshold, all with the same index; may be none
+     * @param threshold of the first share, if there is one
+     * @param shares of this key, all with the same index; may be none
      * @param lock encrypts them
      */
     public static ShareFile of(
@@ -53,13 +64,19 @@ public record ShareFile(
             Optional<ShareLock> lock,
             SecureRandom random) {
         int index = shares.isEmpty() ? 0 : shares.get(0).index();
-        ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 1 + Byte.MAX_VALUE) + Sha256.BYTES);
+        int version =
+                shares.stream().allMatch(share -> share.threshold() == threshold) ? ONE_THRESHOLD : SEVERAL_THRESHOLDS;
+        ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 2 + Byte.MAX_VALUE) + Sha256.BYTES);
         for (KeyShare share : shares) {
-            if (!share.publicKey().equals(key) || share.threshold() != threshold || share.index() != index) {
+            if (!share.publicKey().equals(key) || shares.get(0).threshold() != threshold || share.index() != index) {
                 throw new IllegalArgumentException(share + " belongs into another file");
             }
             byte[] value = share.value();
-            plain.putLong(share.generation()).put((byte) value.length).put(value);
+            plain.putLong(share.generation());
+            if (version == SEVERAL_THRESHOLDS) {
+                plain.put((byte) share.threshold());
+            }
+            plain.put((byte) value.length).put(value);
             Arrays.fill(value, (byte) 0);
         }
         plain.put(checksum(key, threshold, index, plain.array(), plain.position()));
@@ -67,7 +84,7 @@ public record ShareFile(
         ByteString secret = lock.map(one -> one.encrypt(bytes, random)).orElseGet(() -> ByteString.copyFrom(bytes));
         Arrays.fill(plain.array(), (byte) 0);
         Arrays.fill(bytes, (byte) 0);
-        return new ShareFile(key, threshold, index, lock.map(ShareLock::salt), secret);
+        return new ShareFile(version, key, threshold, index, lock.map(ShareLock::salt), secret);
     }
 
     /** The content of the file; the caller wipes it. */
@@ -84,7 +101,7 @@ public record ShareFile(
                           "index": %d,
                         %s  "secret": "%s"
                         }
-                        """, FORMAT, VERSION, publicKey.hex(), threshold, index, saltLine, base64(secret))
+                        """, FORMAT, version, publicKey.hex(), threshold, index, saltLine, base64(secret))
                 .getBytes(StandardCharsets.US_ASCII);
     }
 
@@ -94,9 +111,9 @@ public record ShareFile(
             throw KeyFiles.noShareFile(content);
         }
         JsonFields json = JsonFields.parse(FileKind.KEY_SHARE, content);
-        if (json.plainNumber("version", Integer.MAX_VALUE) != VERSION) {
-            throw json.bad(
-                    "version", "another version", "version " + VERSION + "; a newer raftkms may have written it");
+        int version = (int) json.plainNumber("version", Integer.MAX_VALUE);
+        if (version != ONE_THRESHOLD && version != SEVERAL_THRESHOLDS) {
+            throw json.bad("version", "another version", "version 1 or 2; a newer raftkms may have written it");
         }
         json.allowOnly(List.of("format", "version", "public_key", "threshold", "index", "salt", "secret"));
         String hex = json.text("public_key", "64 hexadecimal digits");
@@ -104,6 +121,7 @@ public record ShareFile(
             throw json.bad("public_key", "another text", "64 hexadecimal digits");
         }
         return new ShareFile(
+                version,
                 ConsensusPublicKey.ofHex(hex),
                 (int) json.plainNumber("threshold", KeyShare.HIGHEST_INDEX),
                 (int) json.plainNumber("index", KeyShare.HIGHEST_INDEX),
@@ -131,9 +149,10 @@ public record ShareFile(
             List<KeyShare> shares = new ArrayList<>();
             for (ByteBuffer rest = ByteBuffer.wrap(plain, 0, length); rest.hasRemaining(); ) {
                 long generation = rest.getLong();
+                int ofShare = version == SEVERAL_THRESHOLDS ? Byte.toUnsignedInt(rest.get()) : threshold;
                 byte[] value = new byte[Byte.toUnsignedInt(rest.get())];
                 rest.get(value);
-                shares.add(KeyShare.of(publicKey, threshold, index, generation, value));
+                shares.add(KeyShare.of(publicKey, ofShare, index, generation, value));
                 Arrays.fill(value, (byte) 0);
             }
             return List.copyOf(shares);

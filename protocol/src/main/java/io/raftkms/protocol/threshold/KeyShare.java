@@ -72,7 +72,7 @@ public final class KeyShare {
         return index;
     }
 
-    /** 1 after a split, and higher after each refresh. Shares of different generations do not fit together. */
+    /** 1 after a split, and higher after each resharing. Shares of different generations do not fit together. */
     public long generation() {
         return generation;
     }

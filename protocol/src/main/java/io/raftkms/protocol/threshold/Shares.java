@@ -14,14 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /**
- * The life of shares (Shamir's secret sharing): a key is split, the shares are refreshed, a lost one is repaired, and at
- * the end they may be combined. The <em>parts</em> that members exchange on the way are secret, each for one receiver.
+ * Shamir's secret sharing: splits a key, checks that shares fit, and combines them. A {@link Dealing} makes new shares.
  *
  * <p>All methods throw {@link IllegalArgumentException} for input that is not valid, without quoting it.
  */
@@ -48,8 +47,9 @@ public final class Shares {
         byte[] high = Arrays.copyOfRange(seed, HALF_SEED, seed.length);
         List<Scalar> secrets = List.of(scalarOf(seed), Scalars.reduce(low), Scalars.reduce(high));
         Stream.of(low, high).forEach(secret -> Arrays.fill(secret, (byte) 0));
-        return deal(secrets, threshold, IntStream.rangeClosed(1, count).boxed().toList(), random).entrySet().stream()
-                .map(one -> new KeyShare(publicKey, threshold, one.getKey(), 1, one.getValue()))
+        List<List<Scalar>> polynomials = polynomials(secrets, threshold, random);
+        return IntStream.rangeClosed(1, count)
+                .mapToObj(index -> new KeyShare(publicKey, threshold, index, 1, valuesAt(polynomials, index)))
                 .toList();
     }
 
@@ -71,20 +71,17 @@ public final class Shares {
         return scalar;
     }
 
-    /** For each secret a random polynomial that has it at 0; returns the values of all of them by index. */
-    private static Map<Integer, List<Scalar>> deal(
-            List<Scalar> secrets, int threshold, Collection<Integer> indices, SecureRandom random) {
-        Map<Integer, List<Scalar>> dealt = new TreeMap<>();
-        for (Scalar secret : secrets) {
-            List<Scalar> coefficients = new ArrayList<>(List.of(secret));
-            while (coefficients.size() < threshold) {
-                coefficients.add(Scalars.random(random));
-            }
-            for (int index : requireIndices(indices)) {
-                dealt.computeIfAbsent(index, any -> new ArrayList<>()).add(valueAt(coefficients, index));
-            }
-        }
-        return dealt;
+    /** For each secret the coefficients of a random polynomial that has the secret at 0. */
+    static List<List<Scalar>> polynomials(List<Scalar> secrets, int threshold, SecureRandom random) {
+        return secrets.stream()
+                .map(secret -> IntStream.range(0, threshold)
+                        .mapToObj(i -> i == 0 ? secret : Scalars.random(random))
+                        .toList())
+                .toList();
+    }
+
+    static List<Scalar> valuesAt(List<List<Scalar>> polynomials, int index) {
+        return polynomials.stream().map(one -> valueAt(one, index)).toList();
     }
 
     static Scalar valueAt(List<Scalar> coefficients, int index) {
@@ -123,64 +120,6 @@ public final class Shares {
         return indices.size() >= threshold;
     }
 
-    /** First step of a refresh: every holder deals shares of zero, one part for each index, its own included. */
-    public static Map<Integer, ByteString> refreshParts(
-            KeyShare own, Collection<Integer> indices, SecureRandom random) {
-        Map<Integer, ByteString> parts = new TreeMap<>();
-        deal(Collections.nCopies(own.values().size(), Scalar.ZERO), own.threshold(), indices, random)
-                .forEach((index, values) -> parts.put(index, part(values)));
-        return parts;
-    }
-
-    /**
-     * Second step of a refresh: the holder adds the parts that it got from all holders. A wrong part shows when the new
-     * shares do not {@link #fit}, so the old share must stay until they do.
-     */
-    public static KeyShare refreshed(KeyShare own, Collection<ByteString> parts, long generation) {
-        List<Scalar> values = fold(own.values(), parts, Scalars::add);
-        return new KeyShare(own.publicKey(), own.threshold(), own.index(), generation, values);
-    }
-
-    /** First step of a repair (ePrint 2017/1155): every helper draws a random mask for each other helper. */
-    public static ByteString repairMask(KeyShare own, SecureRandom random) {
-        return part(own.values().stream().map(any -> Scalars.random(random)).toList());
-    }
-
-    /**
-     * Second step of a repair: a helper's part of the lost share. The masks hide the helper's own share in it, and cancel
-     * out in the sum of all parts.
-     *
-     * @param helpers the indices of exactly as many helpers as the threshold
-     * @param given the masks that this helper drew for the others
-     * @param received the masks that the others drew for it
-     */
-    public static ByteString repairPart(
-            KeyShare own,
-            Collection<Integer> helpers,
-            int lost,
-            Collection<ByteString> given,
-            Collection<ByteString> received) {
-        // At index 0 the result would be the key.
-        requireIndices(Stream.concat(helpers.stream(), Stream.of(lost)).toList());
-        int others = own.threshold() - 1;
-        if (helpers.size() != own.threshold()
-                || !helpers.contains(own.index())
-                || given.size() != others
-                || received.size() != others) {
-            throw new IllegalArgumentException("a repair needs " + own.threshold() + " helpers and their masks");
-        }
-        List<Scalar> weighted = weighted(own, Scalars.weight(helpers, own.index(), lost));
-        return part(fold(fold(weighted, received, Scalars::add), given, Scalars::subtract));
-    }
-
-    /** Last step of a repair: the lost share is the sum of the helpers' parts. Check that it does {@link #fit}. */
-    public static KeyShare repaired(
-            ConsensusPublicKey key, int threshold, int index, long generation, List<ByteString> parts) {
-        List<Scalar> first = KeyShare.decode(parts.get(0).toByteArray());
-        return new KeyShare(
-                key, threshold, index, generation, fold(first, parts.subList(1, parts.size()), Scalars::add));
-    }
-
     /**
      * A key that was put together again.
      *
@@ -196,20 +135,14 @@ public final class Shares {
      * @return empty if they do not give the key: they are too few, or of different splits or generations
      */
     public static Optional<Combined> combine(List<KeyShare> shares) {
-        Collection<Integer> indices =
-                requireIndices(shares.stream().map(KeyShare::index).toList());
-        int size =
-                shares.stream().mapToInt(share -> share.values().size()).min().orElseThrow();
-        List<Scalar> sum = Collections.nCopies(size, Scalar.ZERO);
-        for (KeyShare share : shares) {
-            List<Scalar> weighted = weighted(share, Scalars.weight(indices, share.index(), 0));
-            sum = zip(sum, weighted.subList(0, size), Scalars::add);
-        }
+        requireIndices(shares.stream().map(KeyShare::index).toList());
+        List<Scalar> sum = atZero(shares.stream().collect(Collectors.toMap(KeyShare::index, KeyShare::values)));
         ConsensusPublicKey key = shares.get(0).publicKey();
         if (!Point.baseTimes(sum.get(0)).encode().equals(key.bytes())) {
             return Optional.empty();
         }
-        Optional<byte[]> seed = size == KeyShare.WITH_SEED ? seedOf(key, sum.get(1), sum.get(2)) : Optional.empty();
+        Optional<byte[]> seed =
+                sum.size() == KeyShare.WITH_SEED ? seedOf(key, sum.get(1), sum.get(2)) : Optional.empty();
         return Optional.of(new Combined(seed, sum.get(0).toByteArray().clone()));
     }
 
@@ -219,31 +152,17 @@ public final class Shares {
         return Optional.of(bytes).filter(seed -> publicKeyOf(seed).equals(key));
     }
 
-    private static List<Scalar> weighted(KeyShare share, Scalar weight) {
-        return share.values().stream()
-                .map(value -> value.multiplyAndAdd(weight, Scalar.ZERO))
-                .toList();
-    }
-
-    private static ByteString part(List<Scalar> values) {
-        return ByteString.copyFrom(KeyShare.encode(values));
-    }
-
-    private static List<Scalar> fold(List<Scalar> start, Collection<ByteString> parts, BinaryOperator<Scalar> step) {
-        List<Scalar> result = start;
-        for (ByteString part : parts) {
-            result = zip(result, KeyShare.decode(part.toByteArray()), step);
-        }
-        return result;
-    }
-
-    private static List<Scalar> zip(List<Scalar> left, List<Scalar> right, BinaryOperator<Scalar> step) {
-        if (left.size() != right.size()) {
-            throw new IllegalArgumentException("a part belongs to another kind of share");
-        }
-        return IntStream.range(0, left.size())
-                .mapToObj(i -> step.apply(left.get(i), right.get(i)))
-                .toList();
+    /** Interpolates each polynomial from its values by index. Those of the seed are left out unless every index has them. */
+    static List<Scalar> atZero(Map<Integer, List<Scalar>> values) {
+        int size = values.values().stream().mapToInt(List::size).min().orElseThrow();
+        List<Scalar> sums = new ArrayList<>(Collections.nCopies(size, Scalar.ZERO));
+        values.forEach((index, ofIndex) -> {
+            Scalar weight = Scalars.weight(values.keySet(), index, 0);
+            for (int i = 0; i < size; i++) {
+                sums.set(i, ofIndex.get(i).multiplyAndAdd(weight, sums.get(i)));
+            }
+        });
+        return sums;
     }
 
     static Collection<Integer> requireIndices(Collection<Integer> indices) {

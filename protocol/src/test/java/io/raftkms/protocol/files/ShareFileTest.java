@@ -82,6 +82,23 @@ class ShareFileTest {
     }
 
     @Test
+    void hasVersion2OnlyWhileItsGenerationsHaveDifferentThresholds() throws FileFormatException {
+        KeyShare next = KeyShare.of(share.publicKey(), 3, share.index(), 2, share.value());
+
+        ShareFile both =
+                ShareFile.parse(ShareFile.of(share.publicKey(), 3, List.of(next, share), Optional.empty(), random)
+                        .encode());
+
+        assertThat(both.version()).isEqualTo(2);
+        assertThat(both.shares(Optional.empty()))
+                .extracting(KeyShare::threshold)
+                .containsExactly(3, 2);
+        assertThat(ShareFile.of(share.publicKey(), 3, List.of(next), Optional.empty(), random)
+                        .version())
+                .isEqualTo(1);
+    }
+
+    @Test
     void mayHaveNoShare() throws FileFormatException {
         ShareFile empty = ShareFile.parse(ShareFile.of(share.publicKey(), 2, List.of(), Optional.empty(), random)
                 .encode());
@@ -92,7 +109,7 @@ class ShareFileTest {
 
     @Test
     void refusesANewerVersion() {
-        assertThatThrownBy(() -> parse(text(Optional.empty()).replace("\"version\": 1", "\"version\": 2")))
+        assertThatThrownBy(() -> parse(text(Optional.empty()).replace("\"version\": 1", "\"version\": 3")))
                 .hasMessageContaining("a newer raftkms");
     }
 }

@@ -14,11 +14,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SharesTest {
+    private static final ByteString CONTEXT = ByteString.copyFromUtf8("plan");
+
     private final SecureRandom random = new SecureRandom();
     private final byte[] seed = random.generateSeed(32);
 
@@ -30,14 +33,35 @@ class SharesTest {
     }
 
     private List<KeyShare> refreshed(List<KeyShare> old) {
-        List<Integer> indices = old.stream().map(KeyShare::index).toList();
-        List<Map<Integer, ByteString>> dealt = old.stream()
-                .map(own -> Shares.refreshParts(own, indices, random))
+        int threshold = old.get(0).threshold();
+        return reshared(
+                old.subList(0, threshold),
+                threshold,
+                old.stream().map(ReceivingKey::of).toList());
+    }
+
+    private List<ReceivingKey> receivers(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(any -> ReceivingKey.draw(random))
                 .toList();
-        return old.stream()
-                .map(own -> Shares.refreshed(
-                        own, dealt.stream().map(parts -> parts.get(own.index())).toList(), 2))
-                .toList();
+    }
+
+    private Dealing deal(KeyShare dealer, int threshold, List<ReceivingKey> receivers) {
+        Map<Integer, ByteString> points =
+                receivers.stream().collect(Collectors.toMap(one -> receivers.indexOf(one) + 1, ReceivingKey::point));
+        return Dealing.of(dealer, threshold, points, CONTEXT, random);
+    }
+
+    private List<KeyShare> reshared(List<KeyShare> dealers, int threshold, List<ReceivingKey> receivers) {
+        Map<KeyShare, Dealing> dealings =
+                dealers.stream().collect(Collectors.toMap(one -> one, one -> deal(one, threshold, receivers)));
+        List<KeyShare> shares = new ArrayList<>();
+        for (ReceivingKey receiver : receivers) {
+            ReceivedParts parts = new ReceivedParts(receiver, CONTEXT, threshold, shares.size() + 1);
+            dealings.forEach((dealer, dealing) -> parts.add(dealer.index(), dealer.publicShare(), dealing));
+            shares.add(parts.share(dealers.get(0).publicKey(), 2));
+        }
+        return shares;
     }
 
     @ParameterizedTest
@@ -68,30 +92,71 @@ class SharesTest {
         assertThat(fit(List.of(fresh.get(0), fresh.get(1), old.get(2)))).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"2,3,4", "3,2,3", "4,4,5", "2,2,2"})
+    void resharingChangesTheThresholdAndKeepsTheSeed(int before, int threshold, int count) {
+        List<KeyShare> dealers = Shares.split(seed, before, before + 1, random).subList(1, before + 1);
+
+        List<KeyShare> shares = reshared(dealers, threshold, receivers(count));
+
+        List<KeyShare> last = shares.subList(count - threshold, count);
+        assertThat(fit(shares)).isTrue();
+        assertThat(FrostTest.signs(last)).isTrue();
+        assertThat(Shares.combine(last).orElseThrow().seed().orElseThrow()).isEqualTo(seed);
+        assertThat(Shares.combine(last.subList(1, threshold))).isEmpty();
+    }
+
     @Test
-    void helpersRepairALostShareAndNeverTheKey() {
-        List<KeyShare> shares = Shares.split(seed, 2, 3, random);
-        KeyShare first = shares.get(0);
-        KeyShare second = shares.get(1);
-        List<ByteString> toSecond = List.of(Shares.repairMask(first, random));
-        List<ByteString> toFirst = List.of(Shares.repairMask(second, random));
+    void tooFewDealersGiveNoShare() {
+        List<KeyShare> two = Shares.split(seed, 3, 4, random).subList(0, 2);
 
-        KeyShare repaired = Shares.repaired(
-                first.publicKey(),
-                2,
-                3,
-                1,
-                List.of(
-                        Shares.repairPart(first, List.of(1, 2), 3, toSecond, toFirst),
-                        Shares.repairPart(second, List.of(1, 2), 3, toFirst, toSecond)));
+        assertThatIllegalArgumentException().isThrownBy(() -> reshared(two, 2, receivers(3)));
+    }
 
-        assertThat(repaired.value()).isEqualTo(shares.get(2).value());
-        for (int lost : new int[] {0, 1, 2, -1}) {
-            assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Shares.repairPart(first, List.of(1, 2), lost, toSecond, toFirst));
+    @Test
+    void receiverRefusesEveryKindOfWrongDealing() {
+        List<KeyShare> old = Shares.split(seed, 2, 3, random);
+        List<ReceivingKey> receivers = receivers(3);
+        Dealing right = deal(old.get(0), 2, receivers);
+        Dealing again = deal(old.get(0), 2, receivers);
+        ByteString publicShare = old.get(0).publicShare();
+        ReceivedParts parts = new ReceivedParts(receivers.get(0), CONTEXT, 2, 1);
+
+        for (Dealing wrong : List.of(
+                deal(old.get(1), 2, receivers),
+                deal(old.get(0), 3, receivers),
+                new Dealing(right.commitments(), again.parts()),
+                new Dealing(List.of(publicShare, Frost.IDENTITY), right.parts()),
+                new Dealing(right.commitments(), Map.of(1, Frost.IDENTITY)),
+                new Dealing(right.commitments(), Map.of()))) {
+            assertThatIllegalArgumentException().isThrownBy(() -> parts.add(1, publicShare, wrong));
         }
-        assertThatIllegalArgumentException()
-                .isThrownBy(() -> Shares.repairPart(first, List.of(1), 3, List.of(), List.of()));
+        parts.add(1, publicShare, right);
+        ByteString hash = parts.hash();
+        parts.add(1, publicShare, again);
+        assertThat(parts.hash()).isNotEqualTo(hash);
+    }
+
+    @Test
+    void partOpensOnlyForItsReceiverAndItsPlan() {
+        List<ReceivingKey> receivers = receivers(2);
+        ByteString part = deal(Shares.split(seed, 2, 3, random).get(0), 2, receivers)
+                .parts()
+                .get(1);
+
+        assertThat(receivers.get(0).decrypt(CONTEXT, part)).hasSize(96);
+        assertThatIllegalArgumentException().isThrownBy(() -> receivers.get(1).decrypt(CONTEXT, part));
+        assertThatIllegalArgumentException().isThrownBy(() -> receivers.get(0).decrypt(ByteString.EMPTY, part));
+    }
+
+    /** The part at index 0 would be the dealer's own share, and so would every part with a threshold of 1. */
+    @ParameterizedTest
+    @CsvSource({"0,2", "-1,2", "256,2", "1,1", "1,3"})
+    void dealerRefusesAnIndexOrThresholdOutOfRange(int index, int threshold) {
+        KeyShare own = Shares.split(seed, 2, 3, random).get(0);
+        Map<Integer, ByteString> points = Map.of(index, own.publicShare(), 2, own.publicShare());
+
+        assertThatIllegalArgumentException().isThrownBy(() -> Dealing.of(own, threshold, points, CONTEXT, random));
     }
 
     @Test

@@ -95,6 +95,11 @@ public final class MemberConnection implements AutoCloseable {
         return answered(() -> client.call(route, request));
     }
 
+    /** Runs a command that any member accepts, and that may take this long. */
+    public <Q, T> T call(AdminRoute<Q, T> route, Q request, Duration limit) {
+        return answered(() -> client.call(route, request, limit));
+    }
+
     /** Lets the member read its configuration again. */
     public ReloadReport reload() {
         return answered(() -> client.call(AdminRoute.RELOAD, new AdminRequest(), RELOAD));

@@ -103,11 +103,12 @@ class ShareCommandsTest {
     @Test
     void filesOfAnUnfinishedRefreshCombineButThoseAroundAFinishedOneDoNot() throws Exception {
         KeyShare old = scene.share("s/share-1.json").shares(Optional.empty()).get(0);
-        KeyShare next = Shares.refreshed(
-                old,
-                List.of(Shares.refreshParts(old, List.of(1, 2), new SecureRandom())
-                        .get(1)),
-                2);
+        KeyShare next = KeyShare.of(
+                old.publicKey(),
+                2,
+                1,
+                2,
+                Shares.split(new byte[32], 2, 2, new SecureRandom()).get(0).value());
         write("both", List.of(next, old));
         write("refreshed", List.of(next));
 

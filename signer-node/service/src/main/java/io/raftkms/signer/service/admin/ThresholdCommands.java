@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.admin;
 
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
@@ -7,17 +8,22 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.api.LoweringRequest;
+import io.raftkms.signer.service.api.ReshareRequest;
 import io.raftkms.signer.service.api.SharesOutcome;
 import io.raftkms.signer.service.api.SharesReport;
 import io.raftkms.signer.service.api.SharesRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
+import io.raftkms.signer.signing.threshold.Reshared;
 import io.raftkms.signer.signing.threshold.ThresholdKeys;
 import io.vertx.ext.web.Router;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -25,9 +31,11 @@ import java.util.function.Function;
  * itself: each member must hear a consent from its own operator, never from the leader.
  */
 public final class ThresholdCommands implements RouteGroup {
+    private final ClusterMember member;
     private final ThresholdKeys shares;
 
-    public ThresholdCommands(ThresholdKeys shares) {
+    public ThresholdCommands(ClusterMember member, ThresholdKeys shares) {
+        this.member = member;
         this.shares = shares;
     }
 
@@ -35,20 +43,57 @@ public final class ThresholdCommands implements RouteGroup {
     public void addTo(Router router) {
         AdminRoutes.post(router, AdminRoute.REFRESH_SHARES, this::refresh);
         AdminRoutes.post(router, AdminRoute.REPAIR_SHARE, this::repair);
+        AdminRoutes.post(router, AdminRoute.RESHARE, this::reshare);
         AdminRoutes.post(router, AdminRoute.ACCEPT_LOWERING, this::acceptLowering);
     }
 
     private CompletableFuture<SharesReport> refresh(SharesRequest request) {
         return forEach(
-                request,
-                key -> shares.refresh(key).thenApply(done -> new SharesOutcome(address(key), done, null, null)));
+                request.chainId(),
+                key -> shares.refresh(key)
+                        .thenApply(plan -> outcome(key, plan, SharesOutcome.Refreshed.of(plan), null)));
     }
 
     private CompletableFuture<SharesReport> repair(SharesRequest request) {
+        String name = String.valueOf(request.member());
         return forEach(
-                request,
-                key -> shares.repair(key, String.valueOf(request.member()))
-                        .thenApply(done -> new SharesOutcome(address(key), null, done, null)));
+                request.chainId(),
+                key -> shares.repair(key, name)
+                        .thenApply(plan -> outcome(key, plan, null, SharesOutcome.Repaired.of(plan, name))));
+    }
+
+    private CompletableFuture<SharesReport> reshare(ReshareRequest request) {
+        List<String> holders = Objects.requireNonNullElse(request.holders(), List.<String>of());
+        int threshold = request.threshold();
+        if (holders.stream().distinct().count() < holders.size()) {
+            throw new CommandException(MessageCode.USAGE, "--holders names a member twice");
+        }
+        if (threshold < 2 || threshold > holders.size()) {
+            throw new CommandException(
+                    MessageCode.USAGE,
+                    "--threshold must be at least 2, and at most the number of holders, which is " + holders.size());
+        }
+        if (threshold == holders.size() && !request.allowNoSpare()) {
+            throw new CommandException(
+                    MessageCode.SHARES_TOO_FEW,
+                    "with " + threshold + " of " + threshold
+                            + " shares, one failed member stops the validator, and one lost share loses the key",
+                    "Name one more holder, or add --allow-no-spare.");
+        }
+        return forEach(
+                request.chainId(),
+                key -> shares.reshare(key, threshold, holders).thenApply(plan -> outcome(key, plan, null, null)));
+    }
+
+    private SharesOutcome outcome(
+            KeyId key, Reshared plan, SharesOutcome.Refreshed refreshed, SharesOutcome.Repaired repaired) {
+        return new SharesOutcome(
+                address(key),
+                refreshed,
+                repaired,
+                null,
+                plan,
+                member.group().voters().size());
     }
 
     private CompletableFuture<SharesReport> acceptLowering(LoweringRequest request) {
@@ -58,7 +103,7 @@ public final class ThresholdCommands implements RouteGroup {
         requireKeys(chain);
         return shares.acceptLowering(chain, to)
                 .thenApply(keys -> new SharesReport(keys.stream()
-                        .map(key -> new SharesOutcome(address(key), null, null, to.asMark()))
+                        .map(key -> new SharesOutcome(address(key), null, null, to.asMark(), null, null))
                         .toList()));
     }
 
@@ -80,13 +125,39 @@ public final class ThresholdCommands implements RouteGroup {
         return keys.values();
     }
 
+    /** A key that fails does not stop the others. The error names each key that failed. */
     private CompletableFuture<SharesReport> forEach(
-            SharesRequest request, Function<KeyId, CompletableFuture<SharesOutcome>> command) {
-        List<CompletableFuture<SharesOutcome>> outcomes =
-                requireKeys(request.chainId()).stream().map(command).toList();
-        return CompletableFuture.allOf(outcomes.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> new SharesReport(
-                        outcomes.stream().map(CompletableFuture::join).toList()));
+            String chainId, Function<KeyId, CompletableFuture<SharesOutcome>> command) {
+        Map<KeyId, CompletableFuture<SharesOutcome>> outcomes = new LinkedHashMap<>();
+        requireKeys(chainId).forEach(key -> outcomes.put(key, command.apply(key)));
+        return CompletableFuture.allOf(outcomes.values().toArray(CompletableFuture<?>[]::new))
+                .handle((all, failure) -> report(outcomes));
+    }
+
+    private static SharesReport report(Map<KeyId, CompletableFuture<SharesOutcome>> outcomes) {
+        List<SharesOutcome> done = new ArrayList<>();
+        Map<String, List<String>> chainsByReason = new LinkedHashMap<>();
+        outcomes.forEach((key, outcome) -> {
+            try {
+                done.add(outcome.join());
+            } catch (CompletionException e) {
+                if (!(e.getCause() instanceof CommandException refused)) {
+                    throw e;
+                }
+                chainsByReason
+                        .computeIfAbsent(refused.failures().get(0).detail(), any -> new ArrayList<>())
+                        .add(key.chainId());
+            }
+        });
+        if (chainsByReason.isEmpty()) {
+            return new SharesReport(done);
+        }
+        List<String> lines = new ArrayList<>();
+        chainsByReason.forEach((why, chains) -> lines.add("chain " + String.join(", ", chains) + ": " + why));
+        if (!done.isEmpty()) {
+            lines.add("the command succeeded for the other keys (" + done.size() + " of " + outcomes.size() + ")");
+        }
+        throw new CommandException(MessageCode.SHARES_NOT_RENEWED, String.join("; ", lines));
     }
 
     private static String address(KeyId key) {

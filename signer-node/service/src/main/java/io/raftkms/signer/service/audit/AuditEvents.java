@@ -202,6 +202,15 @@ final class AuditEvents {
                         .put("detail", text(detail)));
     }
 
+    /** Something happened to this member's share of a key. */
+    static AuditEvent shares(String action, ConsensusPublicKey key, String detail) {
+        return (chain, alarm) -> chain.append(
+                "shares",
+                fields().put("action", action)
+                        .put("address", ConsensusAddress.of(key).hex())
+                        .put("detail", text(detail)));
+    }
+
     /** A link has a verified signature for its node. */
     static AuditEvent released(KeyId key, LinkId link, PrivvalRequest request, Signed signature, Duration took) {
         return (chain, alarm) -> {

@@ -154,6 +154,11 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
         record(AuditEvents.forwarded(from.name(), path));
     }
 
+    /** Records a consent, a step of a resharing, or another change to this member's shares. */
+    public void shares(String action, ConsensusPublicKey key, String detail) {
+        record(AuditEvents.shares(action, key, detail));
+    }
+
     /** Records that this member has sent, stored or refused a pushed key. */
     public void keyPushed(String action, MemberId other, ConsensusPublicKey key, String detail) {
         record(AuditEvents.keyPushed(action, other.name(), key, detail));

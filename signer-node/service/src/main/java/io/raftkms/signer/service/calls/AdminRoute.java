@@ -44,6 +44,7 @@ import io.raftkms.signer.service.api.RelayReadRequest;
 import io.raftkms.signer.service.api.RelaysReport;
 import io.raftkms.signer.service.api.ReloadReport;
 import io.raftkms.signer.service.api.RemoveMemberRequest;
+import io.raftkms.signer.service.api.ReshareRequest;
 import io.raftkms.signer.service.api.ResumeRequest;
 import io.raftkms.signer.service.api.RevokeReport;
 import io.raftkms.signer.service.api.RevokeRequest;
@@ -218,6 +219,9 @@ public record AdminRoute<Q, R>(
     public static final AdminRoute<SharesRequest, SharesReport> REPAIR_SHARE =
             command("/v1/shares/repair", SharesRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
+    public static final AdminRoute<ReshareRequest, SharesReport> RESHARE =
+            command("/v1/shares/reshare", ReshareRequest.class, SharesReport.class, ForwardedBy.NOBODY);
+
     public static final AdminRoute<LoweringRequest, SharesReport> ACCEPT_LOWERING =
             command("/v1/shares/accept-lowering", LoweringRequest.class, SharesReport.class, ForwardedBy.NOBODY);
 
@@ -279,6 +283,7 @@ public record AdminRoute<Q, R>(
             PUSH_KEYS,
             REFRESH_SHARES,
             REPAIR_SHARE,
+            RESHARE,
             ACCEPT_LOWERING,
             RELAYS,
             ADMIT_RELAY,

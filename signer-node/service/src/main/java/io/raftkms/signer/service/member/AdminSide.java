@@ -109,7 +109,7 @@ final class AdminSide {
                         startup.clock()),
                 new GuessCommands(member, commands, signing.run(), signing.signedGuesses()::provesUnsigned),
                 new GroupCommands(member, view),
-                new ThresholdCommands(cluster.shares()),
+                new ThresholdCommands(member, cluster.shares()),
                 keyPush,
                 new RelayAdmissions(
                         member, member.certificates(), cluster.definitions(), links.revoked(), links.blocking()),

@@ -60,7 +60,14 @@ record ClusterParts(
         PeerDispatcher calls = peers.dispatchFor(member);
 
         ThresholdKeys shares = open.add(new ThresholdKeys(
-                member, keys, applied, data.givenShares(), startup.clock(), System::nanoTime, startup.random()));
+                member,
+                keys,
+                applied,
+                data,
+                (action, key, detail) -> audit.ifPresent(log -> log.shares(action, key, detail)),
+                startup.clock(),
+                System::nanoTime,
+                startup.random()));
         keys.cosignWith(shares);
         calls.serve(PeerCalls.SHARES, shares);
         Definitions definitions = open.add(

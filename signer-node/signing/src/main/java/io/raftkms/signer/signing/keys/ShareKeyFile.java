@@ -9,6 +9,7 @@ import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.files.ShareLock;
 import io.raftkms.protocol.threshold.KeyShare;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Arrays;
@@ -21,11 +22,20 @@ public final class ShareKeyFile {
     private final SecretFile files;
     private final Path path;
     private final Optional<ShareLock> lock;
+
+    /** Where the path led when the file was opened, and the device of that file system. */
+    private final Path target;
+
+    private final Object device;
+
     private volatile ShareFile content;
     private volatile List<KeyShare> shares;
 
     private ShareKeyFile(
-            SecretFile files, Path path, Optional<ShareLock> lock, ShareFile content, List<KeyShare> shares) {
+            SecretFile files, Path path, Optional<ShareLock> lock, ShareFile content, List<KeyShare> shares)
+            throws IOException {
+        this.target = path.toRealPath();
+        this.device = device(target.getParent());
         this.files = files;
         this.path = path;
         this.lock = lock;
@@ -44,6 +54,8 @@ public final class ShareKeyFile {
             return new ShareKeyFile(files, path, lock, content, content.shares(lock));
         } catch (FileFormatException e) {
             throw KeyFaultException.of(path, e);
+        } catch (IOException e) {
+            throw new KeyFaultException(MessageCode.FILE_UNREADABLE, path + " cannot be read: " + e.getMessage());
         }
     }
 
@@ -59,9 +71,13 @@ public final class ShareKeyFile {
 
     /** Replaces a share file durably; if the path is a link, its target. */
     public static void replace(Path path, ShareFile content) throws IOException {
+        write(path.toRealPath(), content);
+    }
+
+    private static void write(Path target, ShareFile content) throws IOException {
         byte[] bytes = content.encode();
         try {
-            DurableFiles.replace(path.toRealPath(), bytes);
+            DurableFiles.replace(target, bytes);
         } finally {
             Arrays.fill(bytes, (byte) 0);
         }
@@ -75,11 +91,12 @@ public final class ShareKeyFile {
         return content.publicKey();
     }
 
+    /** Of the newest generation. */
     public int threshold() {
         return content.threshold();
     }
 
-    /** The newest generation first. Empty if the member waits for a repair; several during a refresh. */
+    /** The newest generation first. Empty if the member waits for a repair; several during a resharing. */
     public List<KeyShare> shares() {
         return shares;
     }
@@ -96,7 +113,8 @@ public final class ShareKeyFile {
                     MessageCode.FILE_NOT_WRITTEN,
                     path + " has changed since the member read it; run raftkms reload on that member first");
         }
-        ShareFile written = ShareFile.of(publicKey(), threshold(), next, lock, random);
+        int threshold = next.isEmpty() ? threshold() : next.get(0).threshold();
+        ShareFile written = ShareFile.of(publicKey(), threshold, next, lock, random);
         try {
             replace(path, written);
         } catch (IOException e) {
@@ -104,5 +122,86 @@ public final class ShareKeyFile {
         }
         content = written;
         shares = List.copyOf(next);
+    }
+
+    /**
+     * Makes sure that a restart finds these shares. A file with other content is never overwritten.
+     *
+     * @return whether the file was missing or empty, and has been written back
+     * @throws KeyFaultException if the shares are only in memory
+     */
+    public synchronized boolean keepOnDisk() throws KeyFaultException {
+        try {
+            if (isLost(path)) {
+                writeBack();
+                return true;
+            }
+        } catch (IOException e) {
+            throw new KeyFaultException(
+                    MessageCode.SHARE_UNSAVED, path + " is missing, and cannot be written back: " + e.getMessage());
+        }
+        files.requirePrivate(path);
+        if (!isOnDisk()) {
+            throw new KeyFaultException(
+                    MessageCode.SHARE_UNSAVED,
+                    path
+                            + " is not the file that the member has read. If you replaced it on purpose, run raftkms reload. Otherwise move it away, and the member writes its share back");
+        }
+        return false;
+    }
+
+    private static boolean isLost(Path file) throws IOException {
+        return Files.notExists(file) || Files.size(file) == 0;
+    }
+
+    private void writeBack() throws IOException {
+        if (isLost(target)) {
+            createDirectories(target.getParent());
+            // The directory under an unmounted volume may be on a disk that is not encrypted.
+            if (!device(target.getParent()).equals(device)) {
+                throw new IOException("its file system is no longer mounted");
+            }
+            write(target, content);
+        }
+        if (isLost(path)) {
+            Path directory = path.toAbsolutePath().getParent();
+            createDirectories(directory);
+            Files.createSymbolicLink(path, target);
+            DurableFiles.forceDirectory(directory);
+        }
+    }
+
+    private static void createDirectories(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            createDirectories(directory.getParent());
+            DurableFiles.createDirectory(directory);
+        }
+    }
+
+    private static Object device(Path directory) throws IOException {
+        return Files.getAttribute(directory, "unix:dev");
+    }
+
+    /** A reload can open the file just before a step of a resharing rewrites it. Then this takes over what the step wrote. */
+    private boolean isOnDisk() {
+        try {
+            ShareFile found = files.read(path, FileKind.KEY_SHARE, ShareFile::parse);
+            if (!found.equals(content) && found.salt().equals(content.salt())) {
+                List<KeyShare> stored = found.shares(lock);
+                if (stored.stream().anyMatch(this::isNewest)) {
+                    content = found;
+                    shares = stored;
+                }
+            }
+            return found.equals(content);
+        } catch (KeyFaultException | FileFormatException e) {
+            return false;
+        }
+    }
+
+    private boolean isNewest(KeyShare share) {
+        return !shares.isEmpty()
+                && share.threshold() == threshold()
+                && share.publicShare().equals(shares.get(0).publicShare());
     }
 }

@@ -52,6 +52,9 @@ final class GivenShares implements AutoCloseable {
     /** Where the second copy begins: in a page of its own. */
     static final int SECOND_COPY = 4096;
 
+    /** Stands at a position for which two members know different bytes. */
+    private static final ByteString NO_BYTES = ByteString.copyFrom(new byte[Sha256.BYTES]);
+
     private final Path directory;
     private final Map<KeyId, OfKey> keys = new HashMap<>();
 
@@ -103,9 +106,25 @@ final class GivenShares implements AutoCloseable {
         return raised(given, state.mark());
     }
 
-    /** Refuses new reservations up to a position that another member has reached. */
-    synchronized void raise(KeyId key, HeightRoundStep to) throws IOException {
-        raised(of(key), to);
+    /** The record of one key: at or below the floor, and at the position of a hash, only bytes with that hash are signed. */
+    record Positions(HeightRoundStep floor, Map<HeightRoundStep, ByteString> hashes) {}
+
+    synchronized Positions positions(KeyId key) throws IOException {
+        OfKey given = of(key);
+        return new Positions(given.floor, Map.copyOf(given.hashes));
+    }
+
+    /** Refuses from now on whatever the record of another member refuses. */
+    synchronized void takeOver(KeyId key, Positions other) throws IOException {
+        OfKey given = of(key);
+        given.hashes.headMap(other.floor, true).keySet().retainAll(other.hashes.keySet());
+        other.hashes.forEach((at, hash) -> {
+            if (at.compareTo(given.floor) > 0 || given.hashes.containsKey(at)) {
+                given.hashes.merge(at, hash, (own, theirs) -> own.equals(theirs) ? own : NO_BYTES);
+            }
+        });
+        given.written = false;
+        raised(given, other.floor);
     }
 
     private static OfKey raised(OfKey given, HeightRoundStep to) throws IOException {

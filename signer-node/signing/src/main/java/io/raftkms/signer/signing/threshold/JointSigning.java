@@ -199,8 +199,8 @@ final class JointSigning {
         }
 
         private Runnable choose(List<Circle> circles) {
-            int needed = own.threshold() - 1;
             for (Circle circle : circles) {
+                int needed = circle.own().threshold() - 1;
                 List<MemberId> chosen = circle.distinct(ranked(circle.others().keySet())).stream()
                         .limit(needed)
                         .toList();

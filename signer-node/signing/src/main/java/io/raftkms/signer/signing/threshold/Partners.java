@@ -224,7 +224,9 @@ final class Partners {
         Map<MemberId, Holding> candidates = new LinkedHashMap<>(holdings);
         candidates
                 .values()
-                .removeIf(one -> one.getThreshold() != own.threshold() || !one.containsPublicShares(own.generation()));
+                .removeIf(
+                        one -> one.getOlderThresholdsOrDefault(own.generation(), one.getThreshold()) != own.threshold()
+                                || !one.containsPublicShares(own.generation()));
         Circle all = new Circle(own, candidates);
         List<MemberId> base = new ArrayList<>();
         if (!findFitting(all, List.copyOf(candidates.keySet()), base)) {

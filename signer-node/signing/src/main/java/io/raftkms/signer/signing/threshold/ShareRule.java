@@ -7,6 +7,7 @@ import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.Sha256;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.privval.PrivvalRequest.SignRawBytes;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
@@ -20,8 +21,10 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether this member gives its signature share. It asks only its own applied ledger and its own configuration,
@@ -39,6 +42,9 @@ import java.util.concurrent.CompletionException;
  * </table>
  */
 final class ShareRule {
+    /** Each chain whose record a newcomer takes over keeps a file open. */
+    private static final int MOST_CHAINS = 500;
+
     private final ClusterMember member;
     private final OwnKeys keys;
     private final GivenShares given;
@@ -151,34 +157,56 @@ final class ShareRule {
     }
 
     /**
-     * Brings the record up to the ledger, and says how far it has got on each chain of a key.
+     * Brings the record of each chain of a key up to the ledger.
      *
      * @throws ShareRefusal if the record cannot be written
      */
-    List<Reserved> floors(ConsensusPublicKey key) {
-        List<Reserved> floors = new ArrayList<>();
+    void keepUp(ConsensusPublicKey key) {
         try {
             for (KeyState state : member.caughtUp() ? member.ledger().keys() : List.<KeyState>of()) {
                 if (state.key().publicKey().equals(key) && keys.byId().containsKey(state.key())) {
-                    floors.add(named(state.key().chainId(), given.keepUp(state)).build());
+                    given.keepUp(state);
                 }
             }
         } catch (IOException e) {
             throw unrecorded(e);
         }
-        return floors;
     }
 
-    /** A new holder of a share refuses what its helpers would refuse, whatever its own ledger says. */
-    void takeOver(ConsensusPublicKey key, List<Reserved> floors) {
-        floors(key);
+    /** This member's record of each chain of a key, for a newcomer; also if the leader has emptied the ledger. */
+    List<Reserved> positions(ConsensusPublicKey key) {
+        keepUp(key);
+        List<Reserved> all = new ArrayList<>();
         try {
-            for (Reserved floor : floors) {
-                KeyId id = new KeyId(floor.getChainId(), key);
-                if (keys.byId().containsKey(id)) {
-                    given.raise(id, position(floor));
+            for (KeyId id : keys.byId().keySet()) {
+                if (id.publicKey().equals(key)) {
+                    GivenShares.Positions known = given.positions(id);
+                    all.add(named(id.chainId(), known.floor()).build());
+                    known.hashes()
+                            .forEach((at, hash) -> all.add(
+                                    named(id.chainId(), at).setSha256(hash).build()));
                 }
             }
+        } catch (IOException e) {
+            throw unrecorded(e);
+        }
+        return all;
+    }
+
+    /** A newcomer refuses what this holder would refuse, whatever its own ledger says, and also on chains that it gets later. */
+    void takeOver(ConsensusPublicKey key, List<Reserved> positions) {
+        List<Reserved> floors =
+                positions.stream().filter(one -> one.getSha256().isEmpty()).toList();
+        ShareRefusal.unless(floors.size() <= MOST_CHAINS, "a holder reports too many chains for one key");
+        try {
+            for (Reserved floor : floors) {
+                Map<HeightRoundStep, ByteString> hashes = positions.stream()
+                        .filter(one -> one.getChainId().equals(floor.getChainId())
+                                && one.getSha256().size() == Sha256.BYTES)
+                        .collect(Collectors.toMap(ShareRule::position, Reserved::getSha256));
+                given.takeOver(new KeyId(floor.getChainId(), key), new GivenShares.Positions(position(floor), hashes));
+            }
+            given.force();
         } catch (IOException e) {
             throw unrecorded(e);
         }

@@ -31,6 +31,7 @@ public final class ShareStatus {
      * @param fitting names of the members that answer and sign with this one, itself included
      * @param unfinished whether this member still has shares of more than one generation
      * @param formerHolders names of removed members whose shares still fit one of this member's
+     * @param unsaved whether a restart would lose this member's share, because its file is missing or was replaced
      * @param verifiedThreshold the threshold that the members' public shares show; 0 if they do not give the key with this
      *     member's share; null if the member has no share, or is too old to check
      */
@@ -42,6 +43,7 @@ public final class ShareStatus {
             List<String> fitting,
             boolean unfinished,
             List<String> formerHolders,
+            boolean unsaved,
             Integer verifiedThreshold) {
         /** Without a verified threshold. */
         public ShareFacts(
@@ -52,7 +54,7 @@ public final class ShareStatus {
                 List<String> fitting,
                 boolean unfinished,
                 List<String> formerHolders) {
-            this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, null);
+            this(publicKey, threshold, index, generation, fitting, unfinished, formerHolders, false, null);
         }
 
         /** An older member reports no former holders. */
@@ -66,8 +68,18 @@ public final class ShareStatus {
     private final GivenShares given;
     private final Function<ShareKeyFile, Partners> partnersOf;
     private final ThresholdCheck thresholds = new ThresholdCheck();
+    private final Function<ShareKeyFile, Rosters> rostersOf;
+    private final ShareFileWatch fileWatch;
 
-    ShareStatus(ClusterMember member, OwnKeys keys, GivenShares given, Function<ShareKeyFile, Partners> partnersOf) {
+    ShareStatus(
+            ClusterMember member,
+            OwnKeys keys,
+            GivenShares given,
+            ShareFileWatch fileWatch,
+            Function<ShareKeyFile, Partners> partnersOf,
+            Function<ShareKeyFile, Rosters> rostersOf) {
+        this.fileWatch = fileWatch;
+        this.rostersOf = rostersOf;
         this.member = member;
         this.keys = keys;
         this.given = given;
@@ -90,14 +102,15 @@ public final class ShareStatus {
         return partners.circles(file.shares()).stream()
                 .map(circle -> new ShareFacts(
                         file.publicKey().hex(),
-                        file.threshold(),
+                        circle.own().threshold(),
                         circle.own().index(),
                         circle.own().generation(),
                         answering.apply(circle),
                         file.shares().size() > 1,
-                        List.of(),
+                        rostersOf.apply(file).formerHolders(file.shares(), member),
+                        fileWatch.problem(file).isPresent(),
                         thresholds.verified(circle.own(), partners)))
-                .max(Comparator.comparing(one -> one.fitting.size()))
+                .max(Comparator.comparing(one -> one.fitting.size() - one.threshold))
                 .orElseGet(() ->
                         new ShareFacts(file.publicKey().hex(), file.threshold(), 0, 0, List.of(), false, List.of()));
     }
@@ -122,19 +135,27 @@ public final class ShareStatus {
                     warnings.add(MessageCode.SHARES_MIXED + " " + other.name() + " has the whole " + key
                             + ", so the shares protect nothing; give it a share instead");
                 } else if (holding.getPublicSharesCount() > 0
-                        && facts.fitting.size() >= file.threshold()
-                        && !facts.fitting.contains(other.name())) {
+                        && facts.fitting.size() >= facts.threshold
+                        && !facts.fitting.contains(other.name())
+                        && !fitsAnotherGeneration(file, facts, other)) {
                     warnings.add(MessageCode.SHARE_UNFIT + " the share that " + other.name() + " has of " + key
-                            + " is old, a copy, or of another split; on " + file.threshold()
+                            + " is old, a copy, or of another split; on " + facts.threshold
                             + " other members run: raftkms cluster shares repair " + other.name()
                             + " -c FILE. If you cannot explain it, replace that member instead");
                 }
             }
-            if (file.shares().size() > 1) {
-                warnings.add(
-                        MessageCode.SHARES_NOT_RENEWED + " a refresh of " + key + " is not finished, so the old share"
-                                + " is still there. If that lasts while all members run: raftkms cluster shares refresh -c FILE");
+            if (!facts.formerHolders.isEmpty()) {
+                warnings.add(MessageCode.SHARE_OF_REMOVED_MEMBER + " the removed member "
+                        + String.join(", ", facts.formerHolders) + " has a share of " + key
+                        + " that still fits this member's. " + wayToRefresh(partners, facts));
+            } else if (facts.unfinished) {
+                warnings.add(MessageCode.SHARES_NOT_RENEWED + " a resharing of " + key
+                        + " is not finished, so the old share is still there. " + wayToRefresh(partners, facts));
             }
+            fileWatch
+                    .problem(file)
+                    .ifPresent(why -> warnings.add(MessageCode.SHARE_UNSAVED
+                            + " a restart would lose this member's share of " + key + ": " + why));
         }
         for (KeyState state : lowered()) {
             // No position here: the operator must bring their own, since the leader may have written this one.
@@ -147,6 +168,31 @@ public final class ShareStatus {
                             + " --height H, with the height that you chose. If you did not, somebody controls the leader: stop all members");
         }
         return warnings;
+    }
+
+    /** Such a member needs no repair: the next refresh includes it. */
+    private boolean fitsAnotherGeneration(ShareKeyFile file, ShareFacts facts, MemberId other) {
+        return partnersOf.apply(file).circles(file.shares()).stream()
+                .anyMatch(circle -> circle.own().generation() != facts.generation
+                        && circle.others().containsKey(other));
+    }
+
+    private String wayToRefresh(Partners partners, ShareFacts facts) {
+        List<String> silent = Plans.names(partners.others().stream()
+                .filter(other -> !partners.answers(other))
+                .toList());
+        if (!silent.isEmpty()) {
+            return "The members refresh their shares when " + String.join(", ", silent)
+                    + " answers again or is replaced";
+        }
+        if (facts.fitting.size() < facts.threshold) {
+            return "Repair this member from the others: raftkms cluster shares repair "
+                    + member.self().name();
+        }
+        return facts.fitting.size() > facts.threshold
+                ? "The members refresh their shares by themselves. If this lasts, find out why: raftkms cluster shares refresh"
+                : "A refresh needs one more member with a share. Add and repair one, or run on each holder: raftkms cluster shares reshare --threshold "
+                        + facts.threshold + " --holders " + String.join(",", facts.fitting) + " --allow-no-spare";
     }
 
     /** The chains on which this member withholds its share until its operator accepts a lowering. */
@@ -169,14 +215,5 @@ public final class ShareStatus {
             }
         }
         return lowered;
-    }
-
-    /** Why this member must stay: without it, too few shares that fit would be left. Empty if it may go. */
-    public Optional<String> whyNeeded(MemberId leaving) {
-        return facts().stream()
-                .filter(key -> key.fitting.contains(leaving.name()) && key.fitting.size() <= key.threshold)
-                .findFirst()
-                .map(key -> "a signature needs " + key.threshold + " shares, and only " + String.join(", ", key.fitting)
-                        + " have one and answer");
     }
 }

@@ -10,6 +10,7 @@ import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Lowering;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.threshold.KeyShare;
@@ -27,10 +28,10 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -64,8 +66,14 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             refusal("it cannot read the call"));
 
     private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
-    /** The record of shares is forced to disk with every so many checks. */
-    private static final int FORCE_EVERY = 5;
+    /** The record of shares is fsynced, and the share files are read, with every so many checks. */
+    static final int FORCE_EVERY = 5;
+
+    /** So many keys are reshared at a time. Their threads mostly wait. */
+    private static final int KEYS_AT_ONCE = 4;
+
+    /** How long a member that stops waits for its disk. */
+    private static final Duration LAST_WRITE = Duration.ofSeconds(2);
 
     /**
      * What the parts of this package work with.
@@ -84,17 +92,12 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             ExecutorService ahead,
             ExecutorService files) {}
 
-    /** @param members names of those that have new shares */
-    public record Refreshed(long generation, List<String> members) {}
-
-    /**
-     * @param done whether the member has a share now
-     * @param helpers names of the members that have allowed it; empty if it had a share already
-     * @param missing how many more members must allow it
-     */
-    public record Repaired(boolean done, int index, List<String> helpers, int missing) {}
-
-    private record OfKey(Partners partners, JointSigning signing, ShareRenewal renewal) {}
+    private record OfKey(
+            Partners partners,
+            JointSigning signing,
+            Rosters rosters,
+            Resharing resharing,
+            ReshareCoordinator coordinator) {}
 
     private final ClusterMember member;
     private final OwnKeys keys;
@@ -106,14 +109,18 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     private final WholeKeyRefusal wholeKeys;
     private final ShareStatus status;
 
+    private final DataDirectory data;
+    private final ShareAudit audit;
+    private final ShareFileWatch fileWatch;
+    private final ExecutorService coordinating = DaemonThreads.pool("shares-plan", KEYS_AT_ONCE);
     private long checks;
 
-    /** @param records the directory in which this member records its signature shares */
     public ThresholdKeys(
             ClusterMember member,
             OwnKeys keys,
             AppliedIndex applied,
-            Path records,
+            DataDirectory data,
+            ShareAudit audit,
             Clock clock,
             LongSupplier nanoTime,
             SecureRandom random) {
@@ -131,11 +138,15 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 signing,
                 DaemonThreads.pool("shares-ahead", 1),
                 DaemonThreads.pool("shares-file", 1));
-        this.given = new GivenShares(records);
+        this.data = data;
+        this.audit = audit;
+        this.fileWatch = new ShareFileWatch(member, keys, audit);
+        this.given = new GivenShares(data.givenShares());
         this.rule = new ShareRule(member, keys, given);
         this.giving = new ShareGiving(rule, applied, clock, random, signing);
         this.wholeKeys = new WholeKeyRefusal(nanoTime);
-        this.status = new ShareStatus(member, keys, given, file -> of(file).partners);
+        this.status =
+                new ShareStatus(member, keys, given, fileWatch, file -> of(file).partners, file -> of(file).rosters);
     }
 
     public ShareStatus status() {
@@ -152,8 +163,14 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return byKey.computeIfAbsent(file.publicKey(), key -> {
             Partners partners = new Partners(
                     key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
+            Rosters rosters = new Rosters(data.shareHolders(), key);
+            Resharing resharing = new Resharing(key, partners, rosters, rule, audit, around);
             return new OfKey(
-                    partners, new JointSigning(key, partners, rule, around), new ShareRenewal(partners, rule, around));
+                    partners,
+                    new JointSigning(key, partners, rule, around),
+                    rosters,
+                    resharing,
+                    new ReshareCoordinator(resharing, partners, rosters, around, coordinating));
         });
     }
 
@@ -208,7 +225,6 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             return CompletableFuture.completedFuture(reply);
         }
         ShareKeyFile file = key.flatMap(VerifiedKey::share).orElseThrow(() -> new ShareRefusal("it has no share"));
-        ShareRenewal renewal = of(file).renewal;
         return switch (call.getQuestionCase()) {
             case OFFER -> {
                 KeyShare own =
@@ -221,13 +237,9 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 yield giving.sign(caller, share(file, sign.getGeneration()), sign)
                         .thenApply(reply::setValue);
             }
-            case BEGIN ->
-                CompletableFuture.runAsync(() -> renewal.begin(caller, file, call.getBegin()), around.files)
-                        .thenApply(done -> reply);
-            case PART -> renewal.part(caller, call.getPart());
-            case COLLECT -> renewal.collect(file, call.getCollect()).thenApply(done -> reply);
-            case SETTLE -> renewal.settle(file).thenApply(done -> reply);
-            case QUESTION_NOT_SET -> throw new ShareRefusal("it does not know this call");
+            case RESHARE -> of(file).resharing.answer(caller, file, call.getReshare());
+            case QUESTION_NOT_SET ->
+                throw new ShareRefusal("it does not know this call; upgrade all members to one version");
         };
     }
 
@@ -246,33 +258,55 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                     .setKind(key.isPresent() ? Holding.Kind.WHOLE_KEY : Holding.Kind.NOTHING)
                     .build();
         }
+        List<KeyShare> shares = file.get().shares();
         Holding.Builder holding = Holding.newBuilder()
                 .setKind(Holding.Kind.SHARE_FILE)
-                .setThreshold(file.get().threshold())
-                .addAllMayRepair(of(file.get()).renewal.mayRepair());
-        for (KeyShare share : file.get().shares()) {
+                .setThreshold(
+                        shares.isEmpty()
+                                ? file.get().threshold()
+                                : shares.get(0).threshold())
+                .setReceivingKey(of(file.get()).resharing.newcomerKey());
+        for (KeyShare share : shares) {
+            if (share.threshold() != holding.getThreshold()) {
+                holding.putOlderThresholds(share.generation(), share.threshold());
+            }
             holding.setIndex(share.index()).putPublicShares(share.generation(), share.publicShare());
         }
         return holding.build();
     }
 
-    /** Asks the other members what they hold, keeps commitments in stock, and ends a refresh that was cut off. */
+    /** Asks the other members what they hold, keeps commitments in stock, watches the files, and finishes resharings. */
     public void check() {
+        CompletableFuture<?> unused = checked();
+    }
+
+    /** Ends when all work of this check has ended, and never fails. */
+    CompletableFuture<Void> checked() {
         giving.dropExpired();
         keys.byId().values().forEach(wholeKeys::review);
         boolean force = ++checks % FORCE_EVERY == 0;
+        List<CompletableFuture<?>> work = new ArrayList<>();
         for (ShareKeyFile file : keys.shareFiles()) {
             OfKey key = of(file);
-            quietly(key.partners.askAll().thenRunAsync(() -> key.signing.prepare(file), around.ahead));
-            quietly(CompletableFuture.runAsync(() -> keepRecord(file, force), around.files));
-            if (file.shares().size() > 1) {
-                quietly(key.renewal.settle(file));
-            }
+            work.add(CompletableFuture.runAsync(() -> keepFiles(file, force), around.files));
+            work.add(key.resharing
+                    .survey(file, survey -> key.coordinator.check(file, survey))
+                    .whenCompleteAsync((refresh, failure) -> key.signing.prepare(file), around.ahead)
+                    .thenCompose(refresh -> refresh));
         }
+        // The next check tries again, and a signature or the status says what is wrong.
+        return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(failure -> {
+                    LOG.debug("a check of the shares failed: {}", ShareRefusal.reason(failure));
+                    return null;
+                });
     }
 
-    private void keepRecord(ShareKeyFile file, boolean force) {
-        rule.floors(file.publicKey());
+    private void keepFiles(ShareKeyFile file, boolean force) {
+        if (force) {
+            fileWatch.check(file);
+        }
+        rule.keepUp(file.publicKey());
         try {
             if (force) {
                 given.force();
@@ -282,32 +316,22 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         }
     }
 
-    /** The next check tries again, and a signature or the status says what is wrong. */
-    private static void quietly(CompletableFuture<Void> work) {
-        CompletableFuture<Void> unused = work.exceptionally(failure -> {
-            LOG.debug("a check of the shares did not end: {}", ShareRefusal.reason(failure));
-            return null;
-        });
-    }
-
     /** Refreshes the shares of a key. Fails with {@link CommandException}. */
-    public CompletableFuture<Refreshed> refresh(KeyId key) {
+    public CompletableFuture<Reshared> refresh(KeyId key) {
         ShareKeyFile file = fileOf(key);
-        return explained(of(file).renewal.refresh(file));
+        return explained(of(file).coordinator.refresh(file));
     }
 
-    /** Allows that a member gets a share of a key from this one and others. Fails with {@link CommandException}. */
-    public CompletableFuture<Repaired> repair(KeyId key, String name) {
+    /** Consents that a member gets a share of a key. Fails with {@link CommandException}. */
+    public CompletableFuture<Reshared> repair(KeyId key, String name) {
         ShareKeyFile file = fileOf(key);
-        MemberId newcomer = of(file).partners.others().stream()
-                .filter(other -> other.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new CommandException(
-                        MessageCode.SHARES_NOT_RENEWED,
-                        name.equals(member.self().name())
-                                ? "run this on " + file.threshold() + " other members, not on " + name
-                                : "no other member that signs is named " + name + "; a new one must be added first"));
-        return explained(of(file).renewal.repair(file, newcomer));
+        return explained(of(file).coordinator.repair(file, name));
+    }
+
+    /** Consents that exactly these members hold a key, with this threshold. Fails with {@link CommandException}. */
+    public CompletableFuture<Reshared> reshare(KeyId key, int threshold, List<String> holders) {
+        ShareKeyFile file = fileOf(key);
+        return explained(of(file).coordinator.reshare(file, threshold, holders));
     }
 
     /**
@@ -342,6 +366,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                     MessageCode.FILE_NOT_WRITTEN, "writing data/given-shares failed: " + e.getMessage(), e);
         }
         LOG.warn("the operator accepts that the mark of chain {} was lowered to {}", chainId, to.asMark());
+        lowered.forEach(state -> audit.record(
+                "lowering_accepted", state.key().publicKey(), "chain " + chainId + ", mark " + to.asMark()));
         return lowered.stream().map(KeyState::key).toList();
     }
 
@@ -368,8 +394,18 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     @Override
     public void close() throws IOException {
-        List.of(around.signing, around.ahead).forEach(ExecutorService::shutdownNow);
+        List.of(around.signing, around.ahead, coordinating).forEach(ExecutorService::shutdownNow);
+        if (!around.files.isShutdown()) {
+            around.files.execute(() -> keys.shareFiles().forEach(fileWatch::check));
+        }
         around.files.shutdown();
+        try {
+            if (!around.files.awaitTermination(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
+                LOG.warn("the last check of the share files has not ended");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         given.close();
     }
 }

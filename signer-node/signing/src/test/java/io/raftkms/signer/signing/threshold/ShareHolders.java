@@ -12,6 +12,7 @@ import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
+import io.raftkms.consensus.storage.DataDirectory;
 import io.raftkms.protocol.SignatureVerifier;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
@@ -42,6 +43,7 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -56,6 +58,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /** Members with shares of one key and a ledger each, whose calls go through a network that tests can disturb. */
@@ -78,6 +82,8 @@ final class ShareHolders implements AutoCloseable {
     /** How far the wall clock of all members is ahead. */
     volatile Duration clockAhead = Duration.ZERO;
 
+    private final List<Command> log = new CopyOnWriteArrayList<>();
+    private final AtomicLong elapsed = new AtomicLong();
     private final SecureRandom random = new SecureRandom();
     private final SecretFile secrets = SecretFile.ofThisProcess();
     private final Path directory;
@@ -102,8 +108,33 @@ final class ShareHolders implements AutoCloseable {
         return holders.get(name);
     }
 
+    List<String> names() {
+        return holders.keySet().stream().sorted().toList();
+    }
+
+    /** Adds a voter with an empty share file. */
+    Holder add(String name) throws KeyFaultException, IOException {
+        Holder added = new Holder(name);
+        added.restartWith(List.of());
+        log.forEach(added::apply);
+        holders.put(name, added);
+        return added;
+    }
+
+    Holder remove(String name) throws IOException {
+        Holder removed = holders.remove(name);
+        removed.keys.close();
+        return removed;
+    }
+
+    /** Moves the monotonic clock of all members forward. */
+    void pass(Duration time) {
+        elapsed.addAndGet(time.toNanos());
+    }
+
     /** Lets all members apply a command. */
     void commit(Command command) {
+        log.add(command);
         holders.values().forEach(one -> one.apply(command));
     }
 
@@ -212,6 +243,7 @@ final class ShareHolders implements AutoCloseable {
     final class Holder implements OwnKeys {
         final MemberId id;
         final Path home;
+        final List<String> audit = new CopyOnWriteArrayList<>();
         final FakeMember member = new FakeMember();
         volatile io.raftkms.protocol.network.Network setting = io.raftkms.protocol.network.Network.ofRawBytes();
         volatile ThresholdKeys keys;
@@ -222,7 +254,7 @@ final class ShareHolders implements AutoCloseable {
         private final AppliedIndex applied = new AppliedIndex(AppliedObserver.NONE);
 
         Holder(String name) throws IOException {
-            id = new MemberId(name, ("0" + name).repeat(8));
+            id = new MemberId(name, String.format("%016x", new BigInteger(name, Character.MAX_RADIX)));
             home = Files.createDirectories(directory.resolve(name));
         }
 
@@ -252,7 +284,12 @@ final class ShareHolders implements AutoCloseable {
             ShareKeyFile.create(
                     secrets,
                     file(),
-                    ShareFile.of(key.publicKey(), dealt.get(0).threshold(), shares, Optional.empty(), random));
+                    ShareFile.of(
+                            key.publicKey(),
+                            (shares.isEmpty() ? dealt : shares).get(0).threshold(),
+                            shares,
+                            Optional.empty(),
+                            random));
             restart();
         }
 
@@ -261,7 +298,14 @@ final class ShareHolders implements AutoCloseable {
                 keys.close();
             }
             keys = new ThresholdKeys(
-                    connected(), this, applied, home.resolve("given"), clock(), System::nanoTime, random);
+                    connected(),
+                    this,
+                    applied,
+                    new DataDirectory(home),
+                    (action, ofKey, detail) -> audit.add(action),
+                    clock(),
+                    () -> System.nanoTime() + elapsed.get(),
+                    random);
             own = new VerifiedKey(new ThresholdKey(open()), key.publicKey());
             own.cosignWith(keys);
             CompletableFuture<byte[]> before = ended;

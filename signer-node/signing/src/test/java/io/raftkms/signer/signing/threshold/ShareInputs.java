@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Feeds any bytes to a member with a share, for the fuzz tests. Throws only if there is a finding. */
@@ -60,7 +61,7 @@ public final class ShareInputs {
                 records.resolve(Sha256.hex((key.publicKey().hex() + key.chainId()).getBytes(StandardCharsets.UTF_8))),
                 bytes);
         try (GivenShares given = new GivenShares(records)) {
-            given.raise(key, HeightRoundStep.endOf(1));
+            given.takeOver(key, new GivenShares.Positions(HeightRoundStep.endOf(1), Map.of()));
         }
     }
 }

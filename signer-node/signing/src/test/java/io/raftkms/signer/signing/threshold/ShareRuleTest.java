@@ -200,7 +200,7 @@ class ShareRuleTest {
 
     @Test
     void givesNoShareThatItCannotRecord() throws IOException {
-        Files.writeString(members.get("b").home.resolve("given"), "a file in the place of the directory");
+        Files.writeString(members.get("b").home.resolve("given-shares"), "a file in the place of the directory");
 
         assertRefused(ask(members.reserved(1)), "cannot record");
     }
@@ -218,7 +218,7 @@ class ShareRuleTest {
         Holder b = members.get("b");
         assertGiven(members.reserved(5));
         Path record;
-        try (Stream<Path> files = Files.list(b.home.resolve("given"))) {
+        try (Stream<Path> files = Files.list(b.home.resolve("given-shares"))) {
             record = files.findFirst().orElseThrow();
         }
         Awaitility.await().atMost(ShareHolders.LIMIT).until(() -> {

@@ -1,0 +1,417 @@
+package io.raftkms.signer.signing.threshold;
+
+import static io.raftkms.signer.signing.threshold.Plans.describe;
+import static io.raftkms.signer.signing.threshold.Plans.holderIndices;
+import static io.raftkms.signer.signing.threshold.Plans.index;
+import static io.raftkms.signer.signing.threshold.Plans.members;
+import static io.raftkms.signer.signing.threshold.Plans.names;
+import static io.raftkms.signer.signing.threshold.Plans.receivers;
+import static io.raftkms.signer.signing.threshold.Plans.requireWellFormed;
+import static io.raftkms.signer.signing.threshold.Plans.step;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.threshold.Dealing;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.ReceivedParts;
+import io.raftkms.protocol.threshold.ReceivingKey;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reshare;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Roster;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Terms;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * This member's part in the resharing of one key. A refresh, a repair and a change of the threshold are all this one
+ * protocol (decision 0112). A {@link ReshareCoordinator} calls each step on all participants; it is not trusted.
+ *
+ * <table>
+ * <caption>Steps</caption>
+ * <tr><td>prepare<td>A receiver proves that it can write its files. A holder agrees to deal if the terms are those of a
+ *     refresh by its own {@link ShareSurvey}, or those that its own operator has consented to.
+ * <tr><td>collect<td>A receiver fetches its encrypted part from each dealer, and checks it.
+ * <tr><td>store<td>A receiver stores the new share beside its old ones. A newcomer first takes over how far the holders
+ *     have signed.
+ * <tr><td>finish<td>A member forgets the attempt, and deletes what {@link ShareCleanUp} allows.
+ * </table>
+ *
+ * <p>Attempt and consent are in memory only. They change only on the thread that changes share files.
+ */
+final class Resharing {
+    /** Longer than the slowest step, in which a member waits for another one that does not answer. */
+    static final Duration STEP = Duration.ofSeconds(8);
+
+    /** Members can differ by the attempts that failed. A longer step could use up all numbers. */
+    static final int LONGEST_STEP = 1000;
+
+    /** After this time, the coordinator of an attempt counts as lost. */
+    static final Duration ATTEMPT = STEP.multipliedBy(5);
+
+    static final Duration CONSENT = Duration.ofMinutes(15);
+
+    /** Only a member that does not follow the protocol can leave so many. They stop counting when it is removed. */
+    static final int MOST_GENERATIONS = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Resharing.class);
+
+    private record Consent(Terms terms, long untilNanos) {}
+
+    private static final class Attempt {
+        final MemberId coordinator;
+        final Plan plan;
+        final long untilNanos;
+        Optional<KeyShare> toDeal = Optional.empty();
+        Optional<Dealing> dealing = Optional.empty();
+        Optional<ReceivingKey> receivingKey = Optional.empty();
+        Optional<KeyShare> received = Optional.empty();
+        List<MemberId> dealers = List.of();
+
+        Attempt(MemberId coordinator, Plan plan, long untilNanos) {
+            this.coordinator = coordinator;
+            this.plan = plan;
+            this.untilNanos = untilNanos;
+        }
+    }
+
+    private final ConsensusPublicKey key;
+    private final Partners partners;
+    private final Rosters rosters;
+    private final ShareRule rule;
+    private final ShareAudit audit;
+    private final Surroundings around;
+    private final MemberId self;
+
+    private volatile ReceivingKey newcomerKey;
+    private Optional<Consent> consent = Optional.empty();
+    private Optional<Attempt> attempt = Optional.empty();
+
+    Resharing(
+            ConsensusPublicKey key,
+            Partners partners,
+            Rosters rosters,
+            ShareRule rule,
+            ShareAudit audit,
+            Surroundings around) {
+        this.key = key;
+        this.partners = partners;
+        this.rosters = rosters;
+        this.rule = rule;
+        this.audit = audit;
+        this.around = around;
+        this.self = around.member().self();
+        this.newcomerKey = ReceivingKey.draw(around.random());
+    }
+
+    /** The point to which dealers encrypt if this member has no share that fits. */
+    ByteString newcomerKey() {
+        return newcomerKey.point();
+    }
+
+    /** Asks all members, and then continues on the thread that changes share files. */
+    <T> CompletableFuture<T> survey(ShareKeyFile file, Function<ShareSurvey, T> then) {
+        List<KeyShare> own = file.shares();
+        return partners.askAll()
+                .thenApplyAsync(
+                        answers -> {
+                            expire();
+                            rosters.update(file.shares(), partners);
+                            return then.apply(new ShareSurvey(self, own, partners.others(), answers, rosters));
+                        },
+                        around.files());
+    }
+
+    private void expire() {
+        long now = around.nanoTime().getAsLong();
+        attempt = attempt.filter(one -> now - one.untilNanos < 0);
+        consent = consent.filter(one -> now - one.untilNanos < 0
+                && receivers(one.terms).stream().allMatch(around.member().group()::isVoterWithKeys));
+    }
+
+    /** Lets this member deal on these terms. Only a command on its own admin socket may lead here. */
+    CompletableFuture<Void> consent(Terms terms) {
+        return CompletableFuture.runAsync(
+                () -> {
+                    consent = Optional.of(new Consent(terms, around.nanoTime().getAsLong() + CONSENT.toNanos()));
+                    report("consented", "the operator consents to new shares: " + describe(terms));
+                },
+                around.files());
+    }
+
+    CompletableFuture<Reply.Builder> answer(MemberId caller, ShareKeyFile file, Reshare call) {
+        Plan plan = call.getPlan();
+        return switch (call.getStep()) {
+            case PREPARE -> survey(file, survey -> prepare(caller, file, plan, survey));
+            case COLLECT -> during(plan, now -> collect(coordinatedBy(caller, now), call));
+            case PART -> during(plan, now -> CompletableFuture.completedFuture(part(caller, now)));
+            case STORE -> during(plan, now -> store(file, coordinatedBy(caller, now)));
+            case POSITIONS ->
+                during(
+                        plan,
+                        now -> CompletableFuture.completedFuture(
+                                Reply.newBuilder().addAllFloors(rule.positions(key))));
+            case FINISH -> finish(caller, file, plan);
+            case UNKNOWN, UNRECOGNIZED -> throw new ShareRefusal("it does not know this step");
+        };
+    }
+
+    private CompletableFuture<Reply.Builder> during(
+            Plan plan, Function<Attempt, CompletableFuture<Reply.Builder>> step) {
+        return CompletableFuture.completedFuture(plan)
+                .thenComposeAsync(asked -> step.apply(running(asked)), around.files());
+    }
+
+    private Attempt running(Plan plan) {
+        expire();
+        return attempt.filter(one -> one.plan.equals(plan))
+                .orElseThrow(() -> new ShareRefusal("it has restarted, or has begun another resharing"));
+    }
+
+    private static Attempt coordinatedBy(MemberId caller, Attempt now) {
+        ShareRefusal.unless(now.coordinator.equals(caller), "another member has begun this resharing");
+        return now;
+    }
+
+    private Reply.Builder prepare(MemberId caller, ShareKeyFile file, Plan plan, ShareSurvey survey) {
+        Terms terms = plan.getTerms();
+        requireWellFormed(plan);
+        boolean consented = consent.filter(one -> one.terms.equals(terms)).isPresent();
+        if (plan.getPurpose() == Plan.Purpose.AUTOMATIC_REFRESH) {
+            ShareRefusal.unless(!isBusy(terms), "another resharing is under way");
+        }
+        Attempt next = new Attempt(caller, plan, around.nanoTime().getAsLong() + ATTEMPT.toNanos());
+        if (consented || isRefresh(terms, survey)) {
+            next.toDeal = file.shares().stream()
+                    .filter(share -> share.generation() == terms.getBase())
+                    .findFirst();
+        }
+        if (terms.containsHolders(self.toString())) {
+            next.receivingKey = Optional.of(ReceivingKey.of(namedShare(file, plan)));
+            cleanUp(file, survey);
+            long generations = file.shares().stream()
+                    .filter(share -> rosters.formerHolders(List.of(share), around.member())
+                            .isEmpty())
+                    .count();
+            ShareRefusal.unless(
+                    consented || generations < MOST_GENERATIONS,
+                    "its file has too many generations; remove the member that its audit log names for them");
+        } else if (terms.containsNewcomers(self.toString())) {
+            ShareRefusal.unless(terms.getNewcomersOrThrow(self.toString()).equals(newcomerKey()), "it has restarted");
+            next.receivingKey = Optional.of(newcomerKey);
+        }
+        if (next.receivingKey.isPresent()) {
+            olderShares(file, plan);
+            write(file, file.shares());
+            rosters.requireWritable();
+        }
+        attempt = Optional.of(next);
+        return Reply.newBuilder().setDeals(next.toDeal.isPresent());
+    }
+
+    /** Whether a refresh on these terms would end a running attempt, or void the consent of this member's operator. */
+    boolean isBusy(Terms refresh) {
+        return attempt.isPresent()
+                || consent.filter(one -> one.terms.getBase() == refresh.getBase())
+                        .isPresent();
+    }
+
+    private static boolean isRefresh(Terms terms, ShareSurvey survey) {
+        try {
+            return terms.getNewcomersCount() == 0 && terms.equals(survey.refresh());
+        } catch (ShareRefusal noRefreshNow) {
+            return false;
+        }
+    }
+
+    private KeyShare namedShare(ShareKeyFile file, Plan plan) {
+        return file.shares().stream()
+                .filter(share -> share.index() == index(plan, self)
+                        && share.publicShare()
+                                .equals(plan.getTerms()
+                                        .getHoldersOrThrow(self.toString())
+                                        .getPoint()))
+                .findFirst()
+                .orElseThrow(() -> new ShareRefusal("it has another share than the plan says"));
+    }
+
+    /**
+     * The shares that stay beside the new one. A file has one index, so a newcomer gives up what it has if a holder has
+     * proved to have a share with that index.
+     */
+    private List<KeyShare> olderShares(ShareKeyFile file, Plan plan) {
+        List<KeyShare> own = file.shares();
+        boolean newcomer = plan.getTerms().containsNewcomers(self.toString());
+        if (own.isEmpty()
+                || (newcomer
+                        && holderIndices(plan.getTerms()).contains(own.get(0).index()))) {
+            return List.of();
+        }
+        long step = plan.getGeneration() - own.get(0).generation();
+        ShareRefusal.unless(
+                step > 0 && own.get(0).index() == index(plan, self),
+                newcomer
+                        ? "the new share cannot be stored beside its old one; stop that member, and replace "
+                                + file.path() + " with a file from raftkms softsign empty-share"
+                        : "another resharing was faster");
+        ShareRefusal.unless(newcomer || step <= LONGEST_STEP, "the generation is too high");
+        return own;
+    }
+
+    private Reply.Builder part(MemberId caller, Attempt now) {
+        Plan plan = now.plan;
+        Terms terms = plan.getTerms();
+        KeyShare own = now.toDeal.orElseThrow(() -> new ShareRefusal("its operator has not consented to this plan"));
+        ShareRefusal.unless(receivers(terms).contains(caller), "it has no part for this member");
+        if (now.dealing.isEmpty()) {
+            Map<Integer, ByteString> points = new HashMap<>();
+            terms.getHoldersMap().values().forEach(share -> points.put(share.getIndex(), share.getPoint()));
+            terms.getNewcomersMap().forEach((id, point) -> points.put(plan.getNewcomerIndicesOrThrow(id), point));
+            now.dealing = Optional.of(Dealing.of(own, terms.getThreshold(), points, plan.getId(), around.random()));
+            report(
+                    "dealt",
+                    "dealt the share of generation " + own.generation() + " for "
+                            + describe(now.plan, now.coordinator));
+        }
+        Dealing dealing = now.dealing.orElseThrow();
+        return Reply.newBuilder()
+                .addAllCommitments(dealing.commitments())
+                .setValue(dealing.parts().get(index(plan, caller)));
+    }
+
+    private CompletableFuture<Reply.Builder> collect(Attempt now, Reshare call) {
+        Plan plan = now.plan;
+        ReceivingKey receivingKey = now.receivingKey.orElseThrow(() -> new ShareRefusal("it is no receiver"));
+        int index = index(plan, self);
+        List<MemberId> dealers = members(call.getDealersMap().keySet().stream());
+        return on(dealers, step(Reshare.Step.PART, plan), STEP.dividedBy(2))
+                .thenApplyAsync(
+                        replies -> {
+                            ReceivedParts parts = new ReceivedParts(
+                                    receivingKey, plan.getId(), plan.getTerms().getThreshold(), index);
+                            replies.forEach((from, reply) -> {
+                                PublicShare dealer = call.getDealersOrThrow(from.toString());
+                                try {
+                                    parts.add(
+                                            dealer.getIndex(),
+                                            dealer.getPoint(),
+                                            new Dealing(reply.getCommitmentsList(), Map.of(index, reply.getValue())));
+                                } catch (IllegalArgumentException e) {
+                                    throw new ShareRefusal(
+                                            "dealer " + from.name() + " sent a wrong part: " + e.getMessage());
+                                }
+                            });
+                            now.received = Optional.of(parts.share(key, plan.getGeneration()));
+                            now.dealers = dealers;
+                            return Reply.newBuilder().setValue(parts.hash());
+                        },
+                        around.files());
+    }
+
+    private CompletableFuture<Reply.Builder> store(ShareKeyFile file, Attempt now) {
+        KeyShare share = now.received.orElseThrow(() -> new ShareRefusal("it has not collected its parts"));
+        now.received = Optional.empty();
+        Terms terms = now.plan.getTerms();
+        if (terms.containsHolders(self.toString())) {
+            return CompletableFuture.completedFuture(store(file, now, share));
+        }
+        List<MemberId> holders = members(terms.getHoldersMap().keySet().stream());
+        List<MemberId> asked =
+                Stream.concat(holders.stream(), now.dealers.stream()).distinct().toList();
+        return on(asked, step(Reshare.Step.POSITIONS, now.plan), STEP.dividedBy(2))
+                .thenApplyAsync(
+                        replies -> {
+                            replies.values().forEach(reply -> rule.takeOver(key, reply.getFloorsList()));
+                            return store(file, running(now.plan), share);
+                        },
+                        around.files());
+    }
+
+    private Reply.Builder store(ShareKeyFile file, Attempt now, KeyShare share) {
+        List<KeyShare> older = olderShares(file, now.plan);
+        Terms terms = now.plan.getTerms();
+        List<MemberId> receivers = receivers(terms);
+        Roster.Builder roster = Roster.newBuilder()
+                .addAllAbsent(terms.getAbsentList())
+                .setNoSpare(receivers.size() == terms.getThreshold());
+        receivers.stream().filter(one -> !one.equals(self)).forEach(other -> roster.addReceivers(other.toString()));
+        rosters.put(share, roster, older);
+        write(file, Stream.concat(Stream.of(share), older.stream()).toList());
+        // This voids every consent that was given while this member lacked the share.
+        newcomerKey = ReceivingKey.draw(around.random());
+        now.receivingKey = Optional.empty();
+        report(
+                "stored",
+                "stored share " + share.index() + ", dealt by " + String.join(", ", names(now.dealers)) + ", of "
+                        + describe(now.plan, now.coordinator));
+        return Reply.newBuilder();
+    }
+
+    private CompletableFuture<Reply.Builder> finish(MemberId caller, ShareKeyFile file, Plan plan) {
+        return CompletableFuture.runAsync(
+                        () -> attempt =
+                                attempt.filter(one -> !(one.coordinator.equals(caller) && one.plan.equals(plan))),
+                        around.files())
+                .thenCompose(forgotten -> file.shares().size() < 2
+                        ? CompletableFuture.completedFuture(Reply.newBuilder())
+                        : survey(file, survey -> {
+                            cleanUp(file, survey);
+                            return Reply.newBuilder();
+                        }));
+    }
+
+    /** Deletes the shares that are no longer needed. A running attempt has what it needs in memory, and goes on. */
+    void cleanUp(ShareKeyFile file, ShareSurvey survey) {
+        List<KeyShare> own = file.shares();
+        if (own.size() < 2 || !own.equals(survey.own())) {
+            return;
+        }
+        List<KeyShare> kept = ShareCleanUp.kept(survey);
+        if (kept.size() < own.size()) {
+            write(file, kept);
+            own.stream()
+                    .filter(share -> !kept.contains(share))
+                    .forEach(share -> report("deleted", "deleted the share of generation " + share.generation()));
+        }
+    }
+
+    private void write(ShareKeyFile file, List<KeyShare> shares) {
+        try {
+            file.store(shares, around.random());
+        } catch (KeyFaultException e) {
+            throw new ShareRefusal(e.getMessage());
+        }
+    }
+
+    void report(String action, String detail) {
+        LOG.info("key {}: {}", ConsensusAddress.of(key), detail);
+        audit.record(action, key, detail);
+    }
+
+    /** Calls a step on all of these members, and waits for all of them. Fails if one refuses or does not answer. */
+    CompletableFuture<Map<MemberId, Reply>> on(List<MemberId> members, Reshare.Builder step, Duration deadline) {
+        Map<MemberId, Reply> replies = new ConcurrentHashMap<>();
+        return CompletableFuture.allOf(members.stream()
+                        .map(one -> partners.call(one, Call.newBuilder().setReshare(step), deadline)
+                                .thenAccept(reply -> replies.put(one, reply)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> replies);
+    }
+}

@@ -1,0 +1,146 @@
+package io.raftkms.signer.signing.threshold;
+
+import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.storage.DurableFiles;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.threshold.Partners.Circle;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Roster;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.RosterFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Remembers which members got a share of each generation of one key, in {@code data/share-holders/}. Only this record can
+ * tell that a removed member still has a share that fits. It is not in the share file, which older versions must open.
+ * Only the thread that changes share files may change it.
+ */
+final class Rosters {
+    private static final Logger LOG = LoggerFactory.getLogger(Rosters.class);
+
+    /** Rosters of deleted shares are kept too, because an old share file can be restored. */
+    private static final int PAST_GENERATIONS = 16;
+
+    private final Path file;
+
+    /** The newest first; null until the file is read. */
+    private volatile List<Roster> rosters;
+
+    Rosters(Path directory, ConsensusPublicKey key) {
+        this.file = directory.resolve(key.hex());
+    }
+
+    /** Empty for a share that no check has seen yet. Does not read the disk. */
+    Optional<Roster> of(KeyShare share) {
+        return Objects.requireNonNullElse(rosters, List.<Roster>of()).stream()
+                .filter(roster -> roster.getPublicShare().equals(share.publicShare()))
+                .findFirst();
+    }
+
+    /** The names of the members that got one of these generations and are no voters any more. */
+    List<String> formerHolders(List<KeyShare> own, ClusterMember member) {
+        return own.stream()
+                .filter(any -> member.caughtUp())
+                .flatMap(share -> of(share).stream())
+                .flatMap(roster -> roster.getReceiversList().stream())
+                .map(MemberId::parse)
+                .filter(holder -> !member.group().isVoterWithKeys(holder))
+                .map(MemberId::name)
+                .distinct()
+                .sorted()
+                .toList();
+    }
+
+    /**
+     * Adds the members whose shares are seen to fit. For a share that came from a split, every member counts that has not
+     * shown that it lacks the generation.
+     */
+    void update(List<KeyShare> own, Partners partners) {
+        load();
+        for (Circle circle : partners.circles(own)) {
+            Optional<Roster> known = of(circle.own());
+            Set<String> seen = new TreeSet<>();
+            for (MemberId other : partners.others()) {
+                boolean mayHold = partners.holding(other)
+                        .map(holding ->
+                                holding.containsPublicShares(circle.own().generation()))
+                        .orElse(true);
+                if (known.isPresent() ? circle.others().containsKey(other) : mayHold) {
+                    seen.add(other.toString());
+                }
+            }
+            Roster before = known.orElse(Roster.getDefaultInstance());
+            before.getReceiversList().forEach(seen::remove);
+            if (known.isEmpty() || !seen.isEmpty()) {
+                put(circle.own(), before.toBuilder().addAllReceivers(seen), own);
+            }
+        }
+    }
+
+    /**
+     * Records the roster of a share durably.
+     *
+     * @param held the shares whose rosters must stay
+     * @throws ShareRefusal if the file cannot be written
+     */
+    void put(KeyShare share, Roster.Builder roster, List<KeyShare> held) {
+        load();
+        List<Roster> next = new ArrayList<>(
+                List.of(roster.setPublicShare(share.publicShare()).build()));
+        for (Roster old : rosters) {
+            boolean needed = held.stream().anyMatch(one -> one.publicShare().equals(old.getPublicShare()));
+            if (!old.getPublicShare().equals(share.publicShare()) && (needed || next.size() < PAST_GENERATIONS)) {
+                next.add(old);
+            }
+        }
+        write(next);
+    }
+
+    /** @throws ShareRefusal if the file cannot be written */
+    void requireWritable() {
+        load();
+        write(rosters);
+    }
+
+    private void write(List<Roster> next) {
+        try {
+            if (!Files.isDirectory(file.getParent())) {
+                DurableFiles.createDirectory(file.getParent());
+            }
+            DurableFiles.replace(
+                    file, RosterFile.newBuilder().addAllRosters(next).build().toByteArray());
+        } catch (IOException e) {
+            throw new ShareRefusal(file + " cannot be written: " + e.getMessage());
+        }
+        rosters = List.copyOf(next);
+    }
+
+    private void load() {
+        if (rosters != null) {
+            return;
+        }
+        try {
+            rosters = Files.exists(file) ? parse(Files.readAllBytes(file)) : List.of();
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("{} cannot be read, and begins anew from the present members: {}", file, e.getMessage());
+            rosters = List.of();
+        }
+    }
+
+    private static List<Roster> parse(byte[] content) throws IOException {
+        List<Roster> read = RosterFile.parseFrom(content).getRostersList();
+        read.forEach(roster -> roster.getReceiversList().forEach(MemberId::parse));
+        return read;
+    }
+}

@@ -1,0 +1,57 @@
+package io.raftkms.signer.signing.threshold;
+
+import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.message.MessageCode;
+import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.protocol.ConsensusPublicKey;
+import io.raftkms.signer.signing.keys.KeyFaultException;
+import io.raftkms.signer.signing.keys.ShareKeyFile;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Notices a share file that was deleted or replaced under the running member, and writes a deleted one back. */
+final class ShareFileWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(ShareFileWatch.class);
+
+    private final ClusterMember member;
+    private final OwnKeys keys;
+    private final ShareAudit audit;
+    private final Map<ConsensusPublicKey, String> problems = new ConcurrentHashMap<>();
+
+    ShareFileWatch(ClusterMember member, OwnKeys keys, ShareAudit audit) {
+        this.member = member;
+        this.keys = keys;
+        this.audit = audit;
+    }
+
+    /** Reads the disk. */
+    void check(ShareKeyFile file) {
+        try {
+            if (!file.shares().isEmpty() && !hasLeft(file.publicKey()) && file.keepOnDisk()) {
+                String what = file.path() + " was missing, and the member has written it back from memory";
+                LOG.warn("{} {}", MessageCode.SHARE_UNSAVED, what);
+                audit.record("written_back", file.publicKey(), what);
+            }
+            problems.remove(file.publicKey());
+        } catch (KeyFaultException e) {
+            if (!e.getMessage().equals(problems.put(file.publicKey(), e.getMessage()))) {
+                LOG.warn("{} {}", MessageCode.SHARE_UNSAVED, e.getMessage());
+            }
+        }
+    }
+
+    /** The operator shreds the shares of a key that has moved to another signer. */
+    private boolean hasLeft(ConsensusPublicKey key) {
+        return keys.byId().keySet().stream()
+                .filter(id -> id.publicKey().equals(key))
+                .allMatch(id -> member.ledger().key(id).filter(KeyState::sealed).isPresent());
+    }
+
+    /** Why a restart would lose this member's share, as of the last check. */
+    Optional<String> problem(ShareKeyFile file) {
+        return Optional.ofNullable(problems.get(file.publicKey()));
+    }
+}

@@ -1,0 +1,193 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.threshold.Partners.Circle;
+import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Roster;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Terms;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * What the members held of one key when this member asked them itself. Every decision of a resharing rests on such a
+ * survey, and never on what one member says about another. Not thread-safe.
+ *
+ * <p>The terms that it gives are the same on every member that has got the same answers.
+ */
+final class ShareSurvey {
+    private final MemberId self;
+    private final List<KeyShare> own;
+    private final List<MemberId> others;
+    private final Map<MemberId, Holding> answers;
+    private final Rosters rosters;
+    private final Map<KeyShare, Circle> circles = new HashMap<>();
+
+    /**
+     * @param own this member's shares before it asked, the newest first
+     * @param answers of those of the others that answered
+     */
+    ShareSurvey(
+            MemberId self, List<KeyShare> own, List<MemberId> others, Map<MemberId, Holding> answers, Rosters rosters) {
+        this.self = self;
+        this.own = own;
+        this.others = others;
+        this.answers = answers;
+        this.rosters = rosters;
+    }
+
+    List<KeyShare> own() {
+        return own;
+    }
+
+    /** The other voters that are no witnesses, by name. */
+    List<MemberId> others() {
+        return others;
+    }
+
+    Optional<Holding> answer(MemberId other) {
+        return Optional.ofNullable(answers.get(other));
+    }
+
+    Circle circle(KeyShare share) {
+        return circles.computeIfAbsent(share, any -> Partners.circle(share, answers));
+    }
+
+    Roster roster(KeyShare share) {
+        return rosters.of(share).orElseThrow(() -> new ShareRefusal("its shares have just changed"));
+    }
+
+    /** Whether a member got this generation, or would have got it if it had answered. */
+    boolean isMeantToHold(MemberId other, KeyShare share) {
+        Roster roster = roster(share);
+        return roster.getReceiversList().contains(other.toString())
+                || roster.getAbsentList().contains(other.toString());
+    }
+
+    /** The newest generation that can sign. New shares are made from it, which also resumes a failed attempt. */
+    Circle base() {
+        ShareRefusal.unless(!own.isEmpty(), "this member has no share; run the command on members that have one");
+        return own.stream()
+                .map(this::circle)
+                .filter(circle -> !circle.others().isEmpty())
+                .findFirst()
+                .orElseThrow(() -> new ShareRefusal(
+                        "new shares need " + own.get(own.size() - 1).threshold()
+                                + " running members with shares that fit, and this member must be one of them"));
+    }
+
+    /** The terms that need no consent: only who can prove to have a share gets a new one, and the threshold stays. */
+    Terms refresh() {
+        for (MemberId other : others) {
+            ShareRefusal.unless(
+                    answers.containsKey(other) || own.stream().noneMatch(share -> isMeantToHold(other, share)),
+                    other.name() + " does not answer, and every member with a share is needed");
+        }
+        int threshold = base().own().threshold();
+        Map<MemberId, ByteString> holders = holders(everybody());
+        ShareRefusal.unless(
+                holders.size() > threshold,
+                "a refresh needs more than " + threshold
+                        + " members with shares, so that no single one can destroy the key");
+        return terms(threshold, holders.keySet(), holders).build();
+    }
+
+    /** The holders that answer, and one more member. */
+    Terms repair(MemberId newcomer) {
+        // Last, so that it is the one to get another index if its share is a copy.
+        Map<MemberId, ByteString> holders = holders(everybody().sorted(Comparator.comparing(newcomer::equals)));
+        Set<MemberId> receivers = new HashSet<>(holders.keySet());
+        receivers.add(newcomer);
+        return terms(base().own().threshold(), receivers, holders)
+                .addAllAbsent(others.stream()
+                        .filter(other -> !answers.containsKey(other))
+                        .map(MemberId::toString)
+                        .toList())
+                .build();
+    }
+
+    /** Exactly these members, with this threshold. */
+    Terms reshare(int threshold, Set<MemberId> receivers) {
+        return terms(threshold, receivers, holders(everybody().filter(receivers::contains)))
+                .build();
+    }
+
+    private Stream<MemberId> everybody() {
+        return Stream.concat(Stream.of(self), others.stream()).sorted(Comparator.comparing(MemberId::name));
+    }
+
+    /** With the public share that each must prove to have. Of two members with one index, only the first counts. */
+    private Map<MemberId, ByteString> holders(Stream<MemberId> candidates) {
+        Map<MemberId, ByteString> holders = new HashMap<>();
+        Set<Integer> indices = new HashSet<>();
+        candidates.forEachOrdered(one -> fittingShare(one)
+                .filter(any -> indices.add(index(one)))
+                .ifPresent(publicShare -> holders.put(one, publicShare)));
+        return holders;
+    }
+
+    /** An older share counts only for a member that has missed the base generation, not for one that was left out. */
+    private Optional<ByteString> fittingShare(MemberId member) {
+        KeyShare base = base().own();
+        if (member.equals(self)) {
+            return Optional.of(base.publicShare());
+        }
+        return own.stream()
+                .filter(share ->
+                        share.equals(base) || (share.generation() < base.generation() && isMeantToHold(member, base)))
+                .map(this::circle)
+                .filter(circle -> circle.others().containsKey(member))
+                .map(circle -> circle.publicShare(member))
+                .findFirst();
+    }
+
+    /** The index that this member has, or that another member has answered with. */
+    int index(MemberId member) {
+        return member.equals(self) ? own.get(0).index() : answers.get(member).getIndex();
+    }
+
+    private Terms.Builder terms(int threshold, Set<MemberId> receivers, Map<MemberId, ByteString> holders) {
+        Terms.Builder terms =
+                Terms.newBuilder().setBase(base().own().generation()).setThreshold(threshold);
+        for (MemberId receiver : receivers) {
+            if (!receiver.equals(self)) {
+                requireAble(receiver);
+            }
+            if (holders.containsKey(receiver)) {
+                terms.putHolders(
+                        receiver.toString(),
+                        PublicShare.newBuilder()
+                                .setIndex(index(receiver))
+                                .setPoint(holders.get(receiver))
+                                .build());
+            } else {
+                ShareRefusal.unless(
+                        !receiver.equals(self),
+                        "this member has the same share as another one; run the command on other members");
+                terms.putNewcomers(receiver.toString(), answers.get(receiver).getReceivingKey());
+            }
+        }
+        return terms;
+    }
+
+    private void requireAble(MemberId receiver) {
+        String name = receiver.name();
+        Holding holding =
+                answer(receiver).orElseThrow(() -> new ShareRefusal(name + " does not answer; start it first"));
+        ShareRefusal.unless(holding.getKind() != Holding.Kind.WHOLE_KEY, name + " has the whole key");
+        ShareRefusal.unless(
+                holding.getKind() == Holding.Kind.SHARE_FILE,
+                name
+                        + " has no share file for this key; if the cluster defines the chain, run raftkms chain push, otherwise give it a [[providers.threshold]] table");
+        ShareRefusal.unless(!holding.getReceivingKey().isEmpty(), name + " runs an older raftkms; upgrade it first");
+    }
+}

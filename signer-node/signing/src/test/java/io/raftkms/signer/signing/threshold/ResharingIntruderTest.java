@@ -1,0 +1,182 @@
+package io.raftkms.signer.signing.threshold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.ReceivingKey;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reshare;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Terms;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Member c of a key with 2 of 3 shares does not follow the protocol. Member d has no share. */
+@Timeout(120)
+class ResharingIntruderTest {
+    private ShareHolders members;
+    private ShareOperator operator;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        members = new ShareHolders(directory, 2, 3);
+        members.add("d");
+        operator = new ShareOperator(members);
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        members.close();
+    }
+
+    private String id(String name) {
+        return members.get(name).id.toString();
+    }
+
+    private PublicShare shareOf(String name) {
+        KeyShare share = members.dealt.get(name.charAt(0) - 'a');
+        return PublicShare.newBuilder()
+                .setIndex(share.index())
+                .setPoint(share.publicShare())
+                .build();
+    }
+
+    private Terms.Builder refresh() {
+        Terms.Builder terms = Terms.newBuilder().setBase(1).setThreshold(2);
+        List.of("a", "b", "c").forEach(name -> terms.putHolders(id(name), shareOf(name)));
+        return terms;
+    }
+
+    private Terms.Builder repair() {
+        Reply ofD = members.call("c", "d", Call.newBuilder().setOffer(Offer.getDefaultInstance()))
+                .join();
+        return refresh().putNewcomers(id("d"), ofD.getHolding().getReceivingKey());
+    }
+
+    private Plan plan(Terms.Builder terms, long generation) {
+        return Plan.newBuilder()
+                .setTerms(terms)
+                .setGeneration(generation)
+                .putNewcomerIndices(id("d"), 4)
+                .build();
+    }
+
+    private Reply ask(String to, Reshare.Step step, Plan plan) {
+        Reshare.Builder call =
+                Plans.step(step, plan).putDealers(id("a"), shareOf("a")).putDealers(id("c"), shareOf("c"));
+        return members.call("c", to, Call.newBuilder().setReshare(call)).join();
+    }
+
+    private boolean getsAPart(Terms.Builder terms) {
+        ask("a", Reshare.Step.PREPARE, plan(terms, 2));
+        return !ask("a", Reshare.Step.PART, plan(terms, 2)).getValue().isEmpty();
+    }
+
+    @Test
+    void withoutConsentAHolderDealsOnlyForAPlainRefresh() {
+        assertThat(getsAPart(refresh())).isTrue();
+
+        assertThat(getsAPart(repair())).isFalse();
+        assertThat(getsAPart(refresh().setThreshold(3))).isFalse();
+        assertThat(getsAPart(refresh().removeHolders(id("b")))).isFalse();
+        assertThat(getsAPart(refresh().addAbsent(id("d")))).isFalse();
+    }
+
+    /** The owner of the CA's key can call under any member's name. */
+    @Test
+    void consentNamesEveryReceiverWithItsKey() {
+        ByteString intruders = ReceivingKey.draw(new SecureRandom()).point();
+        operator.repair("d", "a");
+
+        assertThat(getsAPart(repair())).isTrue();
+        assertThat(getsAPart(repair().putNewcomers(id("d"), intruders))).isFalse();
+        assertThat(getsAPart(repair().putHolders(
+                                id("b"),
+                                shareOf("b").toBuilder().setPoint(intruders).build())))
+                .isFalse();
+        assertThat(getsAPart(repair().removeHolders(id("b")))).isFalse();
+    }
+
+    @Test
+    void dealerGivesPartsOnlyForThePlanThatItHasPrepared() {
+        ask("a", Reshare.Step.PREPARE, plan(refresh(), 2));
+
+        assertThat(ask("a", Reshare.Step.PART, plan(refresh(), 3)).getRefusal()).contains("another resharing");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 256})
+    void refusesAnIndexThatIsTakenOrWouldGiveTheKey(int index) {
+        operator.repair("d", "a");
+        Plan plan =
+                plan(repair(), 2).toBuilder().putNewcomerIndices(id("d"), index).build();
+
+        assertThat(ask("a", Reshare.Step.PREPARE, plan).getRefusal()).contains("not valid");
+    }
+
+    @Test
+    void refusesAGenerationThatWouldUseUpAllNumbers() {
+        assertThat(ask("a", Reshare.Step.PREPARE, plan(refresh(), Long.MAX_VALUE))
+                        .getRefusal())
+                .contains("too high");
+    }
+
+    @Test
+    void dealerOfAWrongPartIsNamedAndNothingIsStored() throws Exception {
+        members.network = (from, to, call, deliver) -> deliver.get()
+                .thenApply(
+                        reply -> call.getReshare().getStep() == Reshare.Step.PART && from.equals("b") && to.equals("c")
+                                ? reply.toBuilder()
+                                        .setCommitments(1, reply.getCommitments(0))
+                                        .build()
+                                : reply);
+
+        assertThatThrownBy(() -> operator.refresh("c")).hasMessageContaining("b: dealer c sent a wrong part");
+
+        assertThat(operator.generations("a")).containsExactly(1L);
+    }
+
+    private void storeOnlyOnA(long generation) {
+        Plan plan = plan(refresh(), generation);
+        ask("c", Reshare.Step.PREPARE, plan);
+        for (Reshare.Step step : List.of(Reshare.Step.PREPARE, Reshare.Step.COLLECT, Reshare.Step.STORE)) {
+            assertThat(ask("a", step, plan).getRefusal()).isEmpty();
+        }
+    }
+
+    @Test
+    void keepsTheOldShareWhileNoMoreThanTheThresholdHaveANewOne() throws Exception {
+        storeOnlyOnA(2);
+        Plan plan = plan(refresh(), 2);
+        ask("c", Reshare.Step.COLLECT, plan);
+        ask("c", Reshare.Step.STORE, plan);
+        members.remove("b");
+
+        ask("a", Reshare.Step.FINISH, plan);
+
+        assertThat(operator.generations("c")).containsExactly(2L, 1L);
+        assertThat(operator.generations("a")).containsExactly(2L, 1L);
+    }
+
+    @Test
+    void abandonedAttemptsAreDropped() throws Exception {
+        LongStream.rangeClosed(2, 6).forEach(this::storeOnlyOnA);
+
+        assertThat(operator.generations("a")).containsExactly(6L, 5L, 1L);
+    }
+}
