@@ -200,6 +200,7 @@ final class Point {
         X25519Field.mul(work[1], o[0], work[1]);
         X25519Field.mul(t, o[2], work[2]);
         X25519Field.add(z, z, work[3]);
+        X25519Field.carry(work[3]); // otherwise G is a sum of three terms, and G times H can overflow 64 bits
         finishAdding();
     }
 
