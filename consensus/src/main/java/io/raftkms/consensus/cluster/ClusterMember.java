@@ -67,6 +67,22 @@ public interface ClusterMember extends AutoCloseable {
     LedgerState ledger();
 
     /**
+     * What {@link #ledger} becomes if all entries in this member's log are committed. They may not be on disk yet, and another
+     * leader may overwrite them, so this never justifies a signature.
+     */
+    default LedgerState expectedLedger() {
+        return ledger();
+    }
+
+    /**
+     * Completes when this member, as a follower, receives the next command. Raft holds locks then: continue on another thread,
+     * where {@link #expectedLedger} has the command.
+     */
+    default CompletableFuture<Void> nextAppend() {
+        return new CompletableFuture<>();
+    }
+
+    /**
      * Proposes a command to this process' Raft server with a new call id. Failures of Raft do not complete the future
      * exceptionally, but with a {@link Submission}. Callbacks must be short: the future of an applied reservation
      * completes on the thread that applied it.

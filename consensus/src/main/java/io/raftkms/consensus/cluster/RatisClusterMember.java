@@ -401,6 +401,17 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     @Override
+    public LedgerState expectedLedger() {
+        return raft().map(running -> running.stateMachine.expectedLedger(running.division.getRaftLog()))
+                .orElse(LedgerState.EMPTY);
+    }
+
+    @Override
+    public CompletableFuture<Void> nextAppend() {
+        return raft().map(running -> running.stateMachine.nextAppend()).orElseGet(CompletableFuture::new);
+    }
+
+    @Override
     public void learnCommit(MemberId leader, long term, long index) {
         raft().ifPresent(running -> running.notices.deliver(GroupLayout.peerId(leader), term, index));
     }

@@ -24,9 +24,11 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -34,6 +36,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -80,6 +83,12 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /** Written only by Ratis' applying thread. */
     private volatile LedgerState state = LedgerState.EMPTY;
 
+    /** Follows {@link #state}, for readers that need its index too. */
+    private volatile AppliedLedger indexed = new AppliedLedger(LedgerState.EMPTY, RaftLog.INVALID_LOG_INDEX);
+
+    private final AtomicReference<CompletableFuture<Void>> nextAppend =
+            new AtomicReference<>(new CompletableFuture<>());
+
     /**
      * @param groups is notified of each membership that Ratis has written to its file
      * @param leaders is notified of each new leader, before the first entry of its term is accepted
@@ -113,6 +122,26 @@ public final class LedgerStateMachine extends BaseStateMachine {
 
     public LedgerState ledger() {
         return state;
+    }
+
+    /** What the ledger becomes if all entries of this member's log are committed. */
+    public LedgerState expectedLedger(RaftLog log) {
+        return indexed.withRestOf(log);
+    }
+
+    /** Completes when a leader's next command is appended to this member's log. */
+    public CompletableFuture<Void> nextAppend() {
+        return nextAppend.get();
+    }
+
+    /**
+     * Ratis calls this on a follower just before it appends the entry. It holds the log's write lock, so another thread that
+     * reads the log from now on finds the entry.
+     */
+    @Override
+    public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
+        nextAppend.getAndSet(new CompletableFuture<>()).complete(null);
+        return super.startTransaction(entry, role);
     }
 
     @Override
@@ -178,6 +207,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             guard.beforeRestored(snapshot);
             state = snapshot.state();
             setLastAppliedTermIndex(newest.getTermIndex());
+            indexed = new AppliedLedger(state, snapshot.index());
             guard.applied(snapshot.term(), snapshot.index(), state);
             guarded(snapshot.index(), () -> observer.restored(snapshot.term(), snapshot.index()));
         } catch (MemberFaultException e) {
@@ -251,6 +281,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
             state = transition.next();
             updateLastAppliedTermIndex(term, index);
             guard.applied(term, index, state);
+            indexed = new AppliedLedger(state, index);
             beforeRelease.run();
             guarded(index, () -> observer.applied(new AppliedEntry(term, index, entry, transition.answer(), state)));
             return CompletableFuture.completedFuture(
@@ -296,6 +327,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         super.notifyTermIndexUpdated(term, index);
         try {
             guard.applied(term, index, state);
+            indexed = new AppliedLedger(state, index);
             guarded(index, () -> observer.passed(term, index));
         } catch (MemberFaultException e) {
             throw halted(e.fault(), index, e);

@@ -6,11 +6,13 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings.Timeouts;
 import io.raftkms.consensus.Silence;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.ratis.RatisProperties.RatisTuning;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +50,26 @@ class CommitNoticeTest {
 
             TestCluster.patiently().until(() -> follower.status().appliedIndex() == index);
             assertThat(leader.announceCommit(follower.self(), index + 1)).isEmpty();
+            cluster.assertNoFaults();
+        }
+    }
+
+    @Test
+    void followerExpectsAnEntryAsSoonAsItIsAppended(@TempDir Path directory) {
+        try (TestCluster cluster = TestCluster.running(directory, 3)) {
+            cluster.commit(new Command.Noop());
+            RatisClusterMember follower = cluster.follower();
+            TestCluster.patiently()
+                    .until(() -> follower.status().appliedIndex()
+                            == cluster.leader().status().appliedIndex());
+            CompletableFuture<LedgerState> expected =
+                    follower.nextAppend().thenApplyAsync(appended -> follower.expectedLedger());
+
+            cluster.enrol();
+
+            assertThat(expected)
+                    .succeedsWithin(TestCluster.PATIENCE)
+                    .matches(ledger -> ledger.key(TestCluster.KEY).isPresent());
             cluster.assertNoFaults();
         }
     }

@@ -1,8 +1,11 @@
 package io.raftkms.protocol.threshold;
 
 import cafe.cryptography.curve25519.Scalar;
+import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicReference;
+import org.bouncycastle.util.Pack;
 
 /**
  * A signer's secret pair of nonces. They exist only in memory, and {@code Session.sign} spends them: three signature
@@ -23,13 +26,23 @@ public final class FrostNonces {
                 new FrostCommitment(share.index(), first, second, first.encode().concat(second.encode()));
     }
 
-    /** Draws new nonces. They never depend on a message: a dishonest partner could then compute the key share. */
-    public static FrostNonces draw(KeyShare share, SecureRandom random) {
-        byte[] forHiding = new byte[Scalars.BYTES];
-        byte[] forBinding = new byte[Scalars.BYTES];
-        random.nextBytes(forHiding);
-        random.nextBytes(forBinding);
-        return new FrostNonces(share, forHiding, forBinding);
+    /**
+     * Draws new nonces. They never depend on a message alone: a dishonest partner could then compute the key share. A machine
+     * that is resumed from a snapshot may draw the same random bytes again, so two values from outside are hashed in as well.
+     *
+     * @param millis the time by the wall clock
+     * @param ofCaller the commitment of the member that asks for these nonces; empty if there is none
+     */
+    public static FrostNonces draw(KeyShare share, SecureRandom random, long millis, ByteString ofCaller) {
+        return new FrostNonces(share, seed(random, millis, ofCaller), seed(random, millis, ofCaller));
+    }
+
+    private static byte[] seed(SecureRandom random, long millis, ByteString ofCaller) {
+        byte[] drawn = new byte[Scalars.BYTES];
+        random.nextBytes(drawn);
+        byte[] mixed =
+                Frost.sha512(Frost.label("seed"), drawn, Pack.longToLittleEndian(millis), ofCaller.toByteArray());
+        return Arrays.copyOf(mixed, Scalars.BYTES);
     }
 
     public FrostCommitment commitment() {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -40,8 +41,9 @@ class FrostTest {
     static boolean signs(List<KeyShare> signers) {
         SecureRandom random = new SecureRandom();
         ConsensusPublicKey key = signers.get(0).publicKey();
-        List<FrostNonces> nonces =
-                signers.stream().map(share -> FrostNonces.draw(share, random)).toList();
+        List<FrostNonces> nonces = signers.stream()
+                .map(share -> FrostNonces.draw(share, random, 0, ByteString.EMPTY))
+                .toList();
         FrostSession session = new FrostSession(
                 key, nonces.stream().map(FrostNonces::commitment).toList(), MESSAGE);
         List<ByteString> parts = IntStream.range(0, signers.size())
@@ -118,9 +120,11 @@ class FrostTest {
 
     @Test
     void spendsNoncesAlsoWhenItRefuses() {
-        FrostNonces own = FrostNonces.draw(shares.get(0), random);
-        FrostCommitment other = FrostNonces.draw(shares.get(1), random).commitment();
-        FrostCommitment forged = FrostNonces.draw(shares.get(0), random).commitment();
+        FrostNonces own = FrostNonces.draw(shares.get(0), random, 0, ByteString.EMPTY);
+        FrostCommitment other =
+                FrostNonces.draw(shares.get(1), random, 0, ByteString.EMPTY).commitment();
+        FrostCommitment forged =
+                FrostNonces.draw(shares.get(0), random, 0, ByteString.EMPTY).commitment();
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FrostSession(key, List.of(forged, other), MESSAGE).sign(own, shares.get(0)));
@@ -131,7 +135,7 @@ class FrostTest {
 
     @Test
     void refusesTooFewSignersAndOneSignerTwice() {
-        FrostNonces own = FrostNonces.draw(shares.get(0), random);
+        FrostNonces own = FrostNonces.draw(shares.get(0), random, 0, ByteString.EMPTY);
 
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new FrostSession(key, List.of(own.commitment(), own.commitment()), MESSAGE));
@@ -141,8 +145,8 @@ class FrostTest {
 
     @Test
     void showsWhoseSignatureShareIsWrong() {
-        FrostNonces first = FrostNonces.draw(shares.get(0), random);
-        FrostNonces second = FrostNonces.draw(shares.get(1), random);
+        FrostNonces first = FrostNonces.draw(shares.get(0), random, 0, ByteString.EMPTY);
+        FrostNonces second = FrostNonces.draw(shares.get(1), random, 0, ByteString.EMPTY);
         FrostSession session = new FrostSession(key, List.of(first.commitment(), second.commitment()), MESSAGE);
         ByteString part = session.sign(first, shares.get(0));
 
@@ -150,5 +154,49 @@ class FrostTest {
         assertThat(session.verifies(2, part, shares.get(1).publicShare())).isFalse();
         assertThat(session.verifies(1, ByteString.EMPTY, shares.get(0).publicShare()))
                 .isFalse();
+    }
+
+    @Test
+    void repeatedRandomBytesGiveOtherNoncesAtAnotherTimeOrForAnotherCaller() {
+        KeyShare share = Shares.split(new byte[32], 2, 3, random).get(0);
+        SecureRandom stuck = new SecureRandom() {
+            private static final long serialVersionUID = 1L;
+
+            @Override
+            public void nextBytes(byte[] bytes) {
+                Arrays.fill(bytes, (byte) 7);
+            }
+        };
+        ByteString first =
+                FrostNonces.draw(share, stuck, 1, ByteString.EMPTY).commitment().bytes();
+
+        assertThat(FrostNonces.draw(share, stuck, 1, ByteString.EMPTY)
+                        .commitment()
+                        .bytes())
+                .isEqualTo(first);
+        assertThat(FrostNonces.draw(share, stuck, 2, ByteString.EMPTY)
+                        .commitment()
+                        .bytes())
+                .isNotEqualTo(first);
+        assertThat(FrostNonces.draw(share, stuck, 1, first).commitment().bytes())
+                .isNotEqualTo(first);
+    }
+
+    @Test
+    void proofOfPossessionHoldsForOneShareAndOneHolder() {
+        List<KeyShare> split = Shares.split(new byte[32], 2, 3, random);
+        ByteString publicShare = split.get(0).publicShare();
+        ByteString proof = PossessionProof.of(split.get(0), "a");
+
+        assertThat(PossessionProof.verifies(proof, publicShare, "a")).isTrue();
+        assertThat(PossessionProof.verifies(proof, publicShare, "b")).isFalse();
+        assertThat(PossessionProof.verifies(proof, split.get(1).publicShare(), "a"))
+                .isFalse();
+        assertThat(PossessionProof.verifies(ByteString.EMPTY, publicShare, "a")).isFalse();
+        assertThat(PossessionProof.verifies(ByteString.copyFrom(new byte[64]), publicShare, "a"))
+                .isFalse();
+        assertThat(PossessionProof.of(split.get(0), "b").substring(0, 32))
+                .as("its nonce")
+                .isNotEqualTo(proof.substring(0, 32));
     }
 }

@@ -20,6 +20,7 @@ class SigningCallersTest {
     @Test
     void onlyTheReleaseAndTheExportOfAMarkAskAVerifiedKey() {
         assertThat(callersOf(VerifiedKey.class, "sign")).containsExactly("ExportSignatures", "Release");
+        assertThat(callersOf(VerifiedKey.class, "askAhead")).containsExactly("Release");
         assertThat(callersOf(VerifiedKey.class, "signAhead")).containsExactly("Release");
     }
 

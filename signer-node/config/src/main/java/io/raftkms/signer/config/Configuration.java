@@ -294,7 +294,6 @@ public record Configuration(
             reportTwice(keys, KeyUse.NAME, KeySettings::name, "key", "; if it is another key, set name in its table");
             keys.forEach(key ->
                     key.value().chainIds().forEach(chainId -> knownChain(key.section(), KeyUse.CHAIN_IDS, chainId)));
-            chains.forEach(this::reportGuessesWithShares);
             Map<KeyOnChain, Spot> used = new HashMap<>();
             for (Entry<ValidatorSettings> validator : validators) {
                 if (knownChain(
@@ -303,21 +302,6 @@ public record Configuration(
                         validator.value().chainId())) {
                     key(validator).ifPresent(key -> reportNotShared(validator, key, used));
                 }
-            }
-        }
-
-        private void reportGuessesWithShares(Entry<ChainSettings> chain) {
-            boolean shared = keys.stream()
-                    .map(Entry::value)
-                    .anyMatch(key -> key instanceof ThresholdSettings
-                            && key.chainIds().contains(chain.value().id()));
-            if (shared && chain.value().guessVotes()) {
-                chain.section()
-                        .problem(
-                                ChainSettings.GUESS_VOTES,
-                                CONFIGURATION_CONFLICT,
-                                "this chain has a key under [[providers.threshold]], and no member signs with its share"
-                                        + " before the node asks; remove guess_votes");
             }
         }
 

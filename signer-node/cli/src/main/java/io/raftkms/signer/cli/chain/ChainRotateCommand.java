@@ -259,10 +259,6 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         if (threshold != null && present.type() != KeyType.ED25519) {
             throw usage("--threshold needs an Ed25519 key, and " + id + " has a " + present.type() + " key");
         }
-        if (threshold != null && chain.guessVotes()) {
-            throw usage("--threshold does not go with guess_votes; first run: "
-                    + commandLine("chain set " + id + " --no-guess-votes"));
-        }
         if (!namesForm()) {
             requireInFiles(connection, present);
         }

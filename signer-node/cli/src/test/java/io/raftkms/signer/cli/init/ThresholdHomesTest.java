@@ -161,11 +161,11 @@ class ThresholdHomesTest {
     }
 
     @Test
-    void guessedVotesAreRefused() throws IOException {
+    void guessedVotesAreAllowed() throws IOException {
         scene.works(SPLIT);
         a.edit("[[chain]]\n", "[[chain]]\nguess_votes = true\n");
 
-        assertThat(scene.fails(10, CHECK)).contains("guess_votes", "[[providers.threshold]]");
+        assertThat(scene.works(CHECK)).contains("any 2 of 3 sign");
     }
 
     @Test

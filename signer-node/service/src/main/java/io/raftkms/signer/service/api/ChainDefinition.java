@@ -115,10 +115,10 @@ public record ChainDefinition(
                     "a chain has at most " + MOST_ADDRESSES + " addresses of each kind");
             require(Set.copyOf(addresses).size() == addresses.size(), "the same address is given twice");
         }
-        requireFitting(key, threshold, guessVotes);
+        requireFitting(key, threshold);
         if (next != null) {
             require(!next.publicKey().equals(publicKey), "a rotation needs another key than the present one");
-            requireFitting(ConsensusPublicKey.ofHex(next.publicKey()), next.threshold(), guessVotes);
+            requireFitting(ConsensusPublicKey.ofHex(next.publicKey()), next.threshold());
         }
         require(maxHeight == null || maxHeight >= 1, "max_height is at least 1");
         require(
@@ -208,13 +208,10 @@ public record ChainDefinition(
         return new ChainDraft(this).removed(isRemoved).definition();
     }
 
-    private static void requireFitting(ConsensusPublicKey key, Integer threshold, boolean guessVotes) {
+    private static void requireFitting(ConsensusPublicKey key, Integer threshold) {
         require(
                 threshold == null || (threshold >= 2 && key.type() == KeyType.ED25519),
                 "a threshold is at least 2, and needs an Ed25519 key");
-        require(
-                threshold == null || !guessVotes,
-                "guess_votes needs a whole key: no member signs with its share before the node asks");
     }
 
     private static String validator(String text) {

@@ -152,19 +152,11 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         return chain == null ? Network.stock() : chain.network();
     }
 
-    /** Whether votes on a chain may be reserved before they are asked for. Nobody gives a share for a guess. */
+    /** Whether votes on a chain may be reserved before they are asked for. */
     @Override
     public boolean guessesVotes(String chainId) {
-        LoadedChains now = current;
-        ChainSettings chain = now.chainsById().get(chainId);
-        if (chain == null || !chain.guessVotes()) {
-            return false;
-        }
-        LoadedChains.DefinedKey defined = now.definedKeys().get(chainId);
-        return defined != null
-                ? defined.key().filter(key -> key.share().isEmpty()).isPresent()
-                : now.file().ring().keysOf(chainId).stream()
-                        .allMatch(key -> key.share().isEmpty());
+        ChainSettings chain = current.chainsById().get(chainId);
+        return chain != null && chain.guessVotes();
     }
 
     List<MemberFacts.Key> facts() {

@@ -71,14 +71,7 @@ record SigningParts(
         });
         long run = startup.random().nextLong();
         Guesses guesses = new Guesses(
-                member,
-                conditions,
-                run,
-                metrics::guessed,
-                signedGuesses,
-                release::signAhead,
-                startup.clock(),
-                System::nanoTime);
+                member, conditions, run, metrics::guessed, signedGuesses, release, startup.clock(), System::nanoTime);
         returnUnusedGuesses(startup, cluster, guesses);
         RequestOrigins origins = new RequestOrigins(System::nanoTime);
         DecisionListener unlogged =

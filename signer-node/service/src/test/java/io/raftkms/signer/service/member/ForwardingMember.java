@@ -88,7 +88,7 @@ final class ForwardingMember implements PeerHandler, AutoCloseable {
                         0,
                         (chain, result) -> {},
                         GuessRecord.NONE,
-                        release::signAhead,
+                        release,
                         Clock.systemUTC(),
                         System::nanoTime),
                 scheduler);

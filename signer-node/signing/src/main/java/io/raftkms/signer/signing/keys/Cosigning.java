@@ -15,4 +15,12 @@ public interface Cosigning {
     /** As {@link ConsensusKey#sign(ByteString, Duration, Predicate)}. */
     CompletableFuture<ByteString> sign(
             ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies);
+
+    /** Asks the other members for their signature shares now. Only {@link #sign} makes a signature of them. */
+    default void askAhead(ShareKeyFile own, ByteString bytes) {}
+
+    /** Whether the other members give their signature shares for a guess. */
+    default boolean allowsGuesses(ShareKeyFile own) {
+        return false;
+    }
 }

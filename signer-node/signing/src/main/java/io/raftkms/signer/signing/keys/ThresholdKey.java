@@ -26,6 +26,14 @@ public final class ThresholdKey implements ConsensusKey {
         cosigning = otherMembers;
     }
 
+    void askAhead(ByteString bytes) {
+        cosigning.askAhead(file, bytes);
+    }
+
+    boolean allowsGuesses() {
+        return cosigning.allowsGuesses(file);
+    }
+
     public ShareKeyFile file() {
         return file;
     }

@@ -138,6 +138,21 @@ public final class VerifiedKey implements AutoCloseable {
         }
     }
 
+    /**
+     * If this is a threshold key, asks the other members for their signature shares of a vote, proposal or extension. These
+     * are no signature: this member adds its own share only in {@link #sign}.
+     */
+    public void askAhead(ByteString bytes) {
+        if (key instanceof ThresholdKey shared) {
+            shared.askAhead(bytes);
+        }
+    }
+
+    /** Whether the key can sign a guessed vote. A whole key always can. */
+    public boolean allowsGuesses() {
+        return !(key instanceof ThresholdKey shared) || shared.allowsGuesses();
+    }
+
     private synchronized void keepAhead(ByteString bytes, ByteString signature) {
         if (!closed) {
             ahead.put(bytes, signature);

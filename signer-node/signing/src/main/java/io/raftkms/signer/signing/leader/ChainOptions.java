@@ -7,6 +7,6 @@ public interface ChainOptions {
     /** The chain's setting {@code network}; {@link Network#stock} if it has none, or if the chain is unknown. */
     Network network(String chainId);
 
-    /** Whether {@code guess_votes} is on, and no key of the chain is a threshold key. */
+    /** Whether {@code guess_votes} is on. */
     boolean guessesVotes(String chainId);
 }

@@ -1,6 +1,5 @@
 package io.raftkms.signer.signing.leader;
 
-import com.google.protobuf.ByteString;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.cluster.Submission;
 import io.raftkms.consensus.ledger.Answer;
@@ -27,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 
 /**
@@ -36,7 +34,8 @@ import java.util.function.LongSupplier;
  *
  * <ol>
  *   <li>{@link #expectPrevote}: a node that has received a proposal will ask for a prevote for it.
- *   <li>When a guess is committed, the key may compute its signature. That releases nothing.
+ *   <li>When a guess is committed, the key may compute its signature. That releases nothing. A threshold key only
+ *       collects the signature shares of its partners.
  *   <li>{@link #answerTo}: if the node asks for what was guessed, the answer is ready, or will be when the guess is
  *       committed. {@link #settle} makes a vote that was signed this way the mark.
  *   <li>{@link #reserve}: anything else goes through the log. Guesses in its way are returned first. No signature leaves
@@ -69,7 +68,7 @@ public final class Guesses {
     private final long run;
     private final GuessListener listener;
     private final GuessRecord record;
-    private final BiConsumer<KeyId, ByteString> signAhead;
+    private final Release release;
     private final Clock clock;
     private final LongSupplier nanoTime;
     private final AtomicLong numbers = new AtomicLong();
@@ -94,7 +93,7 @@ public final class Guesses {
      * @param conditions say whether votes may be guessed
      * @param run drawn at random by this start
      * @param record proves after a crash what this run has not signed
-     * @param signAhead receives the bytes of each guess once it is committed, if it may be signed
+     * @param release prepares the signature of each guess
      * @param clock for the time in guessed prevotes, which nobody compares
      * @param nanoTime a monotonic clock
      */
@@ -104,7 +103,7 @@ public final class Guesses {
             long run,
             GuessListener listener,
             GuessRecord record,
-            BiConsumer<KeyId, ByteString> signAhead,
+            Release release,
             Clock clock,
             LongSupplier nanoTime) {
         this.member = member;
@@ -112,7 +111,7 @@ public final class Guesses {
         this.run = run;
         this.listener = listener;
         this.record = record;
-        this.signAhead = signAhead;
+        this.release = release;
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.handoverNanos = nanoTime.getAsLong() - HANDOVER.toNanos();
@@ -241,6 +240,7 @@ public final class Guesses {
                     state.isEmpty() || own.guess.at().compareTo(state.get().mark()) <= 0 || isOver(own));
             boolean possible = !stopped
                     && conditions.mayGuess(key)
+                    && release.allowsGuesses(key)
                     && member.ledger().version() >= KnownVersions.firstWithGuesses()
                     && member.leadership().ready()
                     && nanoTime.getAsLong() - handoverNanos >= HANDOVER.toNanos()
@@ -259,6 +259,7 @@ public final class Guesses {
             own.made = member.submit(new Command.Guess(key, guess, expected.signBytes()))
                     .thenApply(outcome -> prepare(own, outcome));
             open.add(own);
+            release.askAhead(key, vote);
         }
 
         /** The ledger took the guess and no longer has it: it was returned, or the mark passed it and was lowered since. */
@@ -272,7 +273,7 @@ public final class Guesses {
         /** Takes no lock, since it usually runs on the thread that applies the log. */
         private Submission prepare(Own own, Submission outcome) {
             if (isTaken(outcome) && maySign(own.guess) && !own.returned) {
-                signAhead.accept(key, own.expected.signBytes());
+                release.signAhead(key, own.expected.signBytes());
             }
             return outcome;
         }

@@ -65,6 +65,7 @@ import org.slf4j.LoggerFactory;
  *     allow-list<td>{@link #whyNotOfNetwork}
  * <tr><td>a guess<td>{@code guess_votes} is on, and the validator has less than a third of the voting power<td>{@link
  *     SigningConditions#mayGuess}
+ * <tr><td>a guess with a threshold key<td>T is at most (N + 1) / 2<td>{@link Release#allowsGuesses}
  * <tr><td>confirming a mark<td>the request counts as evidence of where its chain is<td>{@link
  *     SigningConditions#countsAsEvidence}
  * <tr><td>raw bytes<td>the chain's network allows them, the ledger is current, the key is enrolled and neither sealed nor
@@ -252,7 +253,11 @@ public final class LeaderSigning {
                 .isPresent();
         long connection = counts ? request.connection() : 0;
         Command.Reserve command = new Command.Reserve(request.key(), request.reservation(), connection);
-        return appendToLog(command).thenCompose(outcome -> {
+        CompletableFuture<Submission> appended = appendToLog(command);
+        if (!appended.isDone()) {
+            release.askAhead(request, ledger);
+        }
+        return appended.thenCompose(outcome -> {
             if (outcome instanceof Submission.NoOutcome unknown) {
                 return notCommitted(unknown.reason());
             }

@@ -2,13 +2,18 @@ package io.raftkms.signer.signing.leader;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.PlainCause;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Decision;
+import io.raftkms.consensus.rule.DoubleSignRule;
 import io.raftkms.consensus.rule.KeyId;
+import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.RefusalReason;
+import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalProposal;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
 import io.raftkms.protocol.signbytes.RawBytesGuard;
+import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.VerifiedKey;
@@ -80,8 +85,50 @@ public final class Release {
     }
 
     /** See {@link VerifiedKey#signAhead}. The signature leaves only through {@link #resultOf}, like any other. */
-    public void signAhead(KeyId key, ByteString reserved) {
+    void signAhead(KeyId key, ByteString reserved) {
         keyThatMaySign(key).ifPresent(found -> found.signAhead(reserved));
+    }
+
+    /**
+     * Lets a threshold key ask its partners while the request's entry is on its way to them, unless the rule will refuse it.
+     * Nothing is signed: see {@link VerifiedKey#askAhead}.
+     */
+    void askAhead(SigningRequest request, LedgerState ledger) {
+        thresholdKey(request.key())
+                .ifPresent(key -> likelyReservation(request, ledger).ifPresent(likely -> {
+                    key.askAhead(likely.signBytes());
+                    request.extensionBytes().ifPresent(key::askAhead);
+                }));
+    }
+
+    private static Optional<Reservation> likelyReservation(SigningRequest request, LedgerState ledger) {
+        Optional<KeyState> state = ledger.key(request.key());
+        Reservation asked = request.reservation();
+        if (DoubleSignRule.decide(ledger.version(), state, asked) instanceof Decision.Reserve reserve) {
+            return Optional.of(reserve.reservation());
+        }
+        // A wrong guess is returned by the entry before this one.
+        return state.filter(one -> !one.guesses().isEmpty() && asked.at().compareTo(one.mark()) > 0)
+                .map(one -> asked);
+    }
+
+    /** The same for a guess. Nodes ask for the signature of an empty extension even on chains without extensions. */
+    void askAhead(KeyId id, CanonicalVote guessed) {
+        thresholdKey(id).ifPresent(key -> {
+            key.askAhead(guessed.signBytes());
+            if (isPrecommitForBlock(guessed)) {
+                key.askAhead(SignBytes.extension(
+                        id.chainId(), guessed.height(), Math.toIntExact(guessed.round()), ByteString.EMPTY));
+            }
+        });
+    }
+
+    private Optional<VerifiedKey> thresholdKey(KeyId id) {
+        return keyThatMaySign(id).filter(key -> key.share().isPresent());
+    }
+
+    boolean allowsGuesses(KeyId key) {
+        return keys.apply(key).filter(VerifiedKey::allowsGuesses).isPresent();
     }
 
     /** Why the key cannot sign the vote extension or the raw bytes of a request; empty if it can, or need not. */
@@ -199,7 +246,7 @@ public final class Release {
         if (extension.isEmpty()) {
             return signature.thenApply(bytes -> new Signed(bytes, timestamp, Optional.empty()));
         }
-        // Each signature with shares takes a round trip, so the two go at the same time.
+        // Each signature with shares can take a round trip, so the two go at the same time.
         CompletableFuture<ByteString> extended = key.share().isPresent()
                 ? key.sign(extension.get(), remaining)
                 : signature.thenCompose(bytes -> key.sign(extension.get(), remaining));

@@ -1,8 +1,8 @@
 package io.raftkms.signer.signing.threshold;
 
+import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.threshold.FrostCommitment;
-import io.raftkms.protocol.threshold.FrostNonces;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
@@ -110,8 +110,7 @@ final class CommitmentStock {
     }
 
     private List<Drawn> draw(KeyShare own, int count) {
-        return Stream.generate(() -> new Drawn(
-                        FrostNonces.draw(own, around.random()), around.clock().millis()))
+        return Stream.generate(() -> Drawn.now(own, around.random(), around.clock(), ByteString.EMPTY))
                 .limit(count)
                 .toList();
     }

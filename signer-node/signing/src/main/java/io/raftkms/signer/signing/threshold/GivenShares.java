@@ -84,6 +84,26 @@ final class GivenShares implements AutoCloseable {
     }
 
     /**
+     * Whether a share may be given for an entry that can still change: it is not applied yet, or it is a guess.
+     *
+     * @param state the applied state
+     * @param binding whether to record the hash, and so to refuse other bytes at this position for good
+     */
+    synchronized boolean allowsEarly(KeyState state, HeightRoundStep at, ByteString sha256, boolean binding)
+            throws IOException {
+        OfKey given = follow(state);
+        if (given.hashes.containsKey(at) || at.compareTo(given.floor) <= 0) {
+            return sha256.equals(given.hashes.get(at));
+        }
+        if (binding) {
+            given.hashes.put(at, sha256);
+            given.written = false;
+            raised(given, given.floor);
+        }
+        return true;
+    }
+
+    /**
      * Takes over what is new in the ledger, also if others have signed it: a leader chooses its partners, and could keep a
      * member's record empty.
      *

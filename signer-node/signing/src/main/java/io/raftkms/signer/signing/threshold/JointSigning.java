@@ -3,7 +3,7 @@ package io.raftkms.signer.signing.threshold;
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.ConsensusPublicKey;
-import io.raftkms.protocol.signbytes.CanonicalMessage;
+import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.threshold.FrostCommitment;
 import io.raftkms.protocol.threshold.FrostNonces;
 import io.raftkms.protocol.threshold.FrostSession;
@@ -13,6 +13,7 @@ import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.threshold.CommitmentStock.Pair;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
 import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
+import io.raftkms.signer.signing.threshold.ShareRule.Early;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
 import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
@@ -25,7 +26,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,18 +48,21 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>It chooses as few partners as the threshold needs: first those that have the log entry already, then the nearest.
  *   <li>It takes a commitment of each, and nonces of its own, from the {@link CommitmentStock}, and asks each for its
- *       signature share. The same call tells them of the commit.
- *   <li>Meanwhile {@link ShareRule} admits the bytes on this member, as it does on the others.
+ *       signature share. The first try is <em>early</em>: it goes out with the log entry ({@link #askAhead}). Any other try
+ *       waits until the reservation is applied here and is no guess, and tells the partners of the commit.
+ *   <li>When the key is asked to {@link #sign}, {@link ShareRule} admits the bytes by this member's applied ledger.
  *   <li>If one fails or takes too long, it asks other partners at once, with new nonces from everybody.
- *   <li>When all partners of one try have answered, it adds its own share and verifies the sum. It does that for one try
- *       after the other, so only one signature comes into being.
+ *   <li>When the bytes are admitted and all partners of one try have answered, it adds its own share and verifies the
+ *       sum. It does that for one try after the other, so only one signature comes into being.
  * </ol>
  */
 final class JointSigning {
     private static final Logger LOG = LoggerFactory.getLogger(JointSigning.class);
 
-    /** Signatures that are returned again: more than the ledger's reservations and their extensions, on a few chains. */
-    private static final int REMEMBERED = 256;
+    /** A signature that was begun ahead is dropped after this. Neither a request nor a guess lasts longer. */
+    private static final Duration AHEAD_LIFE = Duration.ofSeconds(4);
+    /** About the time that a signature needs to reach the node. New nonces would compete with it for the processors. */
+    private static final Duration REFILL_DELAY = Duration.ofMillis(2);
     /** A second chance is for a partner that has only lost its nonces. */
     private static final int TRIES_OF_A_PARTNER = 2;
     /** After this time and two round trips, other partners are asked too. */
@@ -69,9 +73,13 @@ final class JointSigning {
     private final ShareRule rule;
     private final Surroundings around;
     private final CommitmentStock stock;
-    private final Map<ByteString, CompletableFuture<ByteString>> remembered = new LinkedHashMap<>();
+    private final ProvenHolders holders;
+    private final Signatures signatures = new Signatures();
+    private final AtomicBoolean guessing = new AtomicBoolean(true);
 
-    JointSigning(ConsensusPublicKey key, Partners partners, ShareRule rule, Surroundings around) {
+    JointSigning(
+            ConsensusPublicKey key, Partners partners, ProvenHolders holders, ShareRule rule, Surroundings around) {
+        this.holders = holders;
         this.key = key;
         this.stock = new CommitmentStock(partners, around);
         this.partners = partners;
@@ -79,29 +87,41 @@ final class JointSigning {
         this.around = around;
     }
 
-    /** As {@link ConsensusKey#sign}. Every signature differs, so the first one of a vote is kept and returned again. */
+    /** As {@link ConsensusKey#sign}. */
     CompletableFuture<ByteString> sign(
             ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
-        Signing signing = new Signing(own, bytes, deadline, verifies);
-        if (CanonicalMessage.parse(bytes).isPresent()) {
-            ByteString hash = GivenShares.sha256(bytes);
-            synchronized (remembered) {
-                CompletableFuture<ByteString> first = remembered.get(hash);
-                if (first != null && !first.isCompletedExceptionally()) {
-                    return first;
-                }
-                remembered.put(hash, signing.result);
-                if (remembered.size() > REMEMBERED) {
-                    remembered.remove(remembered.keySet().iterator().next());
-                }
-            }
-        }
-        signing.begin();
-        return signing.result;
+        return signatures.finish(bytes, () -> new Signing(own, bytes), deadline, verifies);
     }
 
-    /** Keeps commitments in stock with every partner that answers. */
+    /** Asks partners for their signature shares of bytes whose entry is on its way to them. */
+    void askAhead(ShareKeyFile own, ByteString bytes) {
+        signatures.beginAhead(bytes, () -> new Signing(own, bytes));
+    }
+
+    /**
+     * Whether partners will give their shares for a guess. A holder that does not answer is not counted, because a partner
+     * that has restarted since does not know of it.
+     */
+    boolean allowsGuesses(ShareKeyFile own) {
+        boolean allowed = partners.circles(own.shares()).stream()
+                .filter(circle -> !circle.others().isEmpty())
+                .limit(1)
+                .anyMatch(circle -> holders.isLowAmong(circle, partners::answers));
+        if (guessing.getAndSet(allowed) != allowed) {
+            LOG.info(
+                    "key {}: {}",
+                    ConsensusAddress.of(key),
+                    allowed
+                            ? "votes are guessed again"
+                            : "guess_votes has no effect while fewer than " + (2 * own.threshold() - 1)
+                                    + " members answer and prove that they have a share");
+        }
+        return allowed;
+    }
+
+    /** Keeps commitments in stock with every partner that answers, and drops signatures that nobody has asked for. */
     void prepare(ShareKeyFile own) {
+        signatures.dropExpired();
         for (Circle circle : partners.circles(own.shares())) {
             circle.others().keySet().stream()
                     .filter(other -> partners.trouble(other).isEmpty())
@@ -130,47 +150,58 @@ final class JointSigning {
     }
 
     /** One signature, with all its tries. */
-    private final class Signing {
+    final class Signing {
         final CompletableFuture<ByteString> result = new CompletableFuture<>();
 
         private final ShareKeyFile own;
         private final ByteString bytes;
-        private final Predicate<ByteString> verifies;
         private final Subject subject;
-        private final long appliedIndex = around.applied().get();
-        private final long endNanos;
+        /** Completes when the key is asked to sign, with the caller's check. This member gives no share before that. */
+        private final CompletableFuture<Predicate<ByteString>> asked = new CompletableFuture<>();
+
         private final Set<MemberId> busy = new HashSet<>();
         private final Map<MemberId, Integer> failures = new HashMap<>();
         private final Set<String> reasons = new LinkedHashSet<>();
         /** Is held while this member adds its share. */
         private final Object completing = new Object();
 
+        private volatile long endNanos = around.nanoTime().getAsLong() + AHEAD_LIFE.toNanos();
+        private boolean triedEarly;
         private boolean wantsTry = true;
         private boolean askedAll;
         /** Tries and questions that have not ended yet. */
         private int open;
 
-        Signing(ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
+        Signing(ShareKeyFile own, ByteString bytes) {
             this.own = own;
-            this.verifies = verifies;
             this.bytes = bytes;
             this.subject = ShareRule.subjectOf(bytes);
-            this.endNanos = around.nanoTime().getAsLong() + deadline.toNanos();
         }
 
         private Duration left() {
             return Duration.ofNanos(endNanos - around.nanoTime().getAsLong());
         }
 
+        boolean isOver() {
+            return result.isDone() || left().isNegative();
+        }
+
+        void beginAhead() {
+            run(this::goOn);
+        }
+
         /** The caller may be the thread that applies the log, which must not wait for any of this. */
-        void begin() {
+        CompletableFuture<ByteString> finish(Duration deadline, Predicate<ByteString> verifies) {
+            endNanos = around.nanoTime().getAsLong() + deadline.toNanos();
             CompletableFuture<?> unused = result.orTimeout(left().toNanos(), TimeUnit.NANOSECONDS);
             run(() -> {
                 if (own.shares().isEmpty()) {
                     throw new ShareRefusal(ShareStatus.noShare(around.member().self(), own));
                 }
+                asked.complete(verifies);
                 goOn();
             });
+            return result;
         }
 
         private void run(Runnable step) {
@@ -199,17 +230,24 @@ final class JointSigning {
         }
 
         private Runnable choose(List<Circle> circles) {
-            for (Circle circle : circles) {
+            long applied = around.applied().get();
+            boolean early = !asked.isDone() || rule.isGuessed(key, subject);
+            for (Circle circle : early && triedEarly ? List.<Circle>of() : circles) {
                 int needed = circle.own().threshold() - 1;
-                List<MemberId> chosen = circle.distinct(ranked(circle.others().keySet())).stream()
-                        .limit(needed)
-                        .toList();
+                Stream<MemberId> able = ranked(circle.others().keySet(), applied)
+                        .filter(other -> !early || answersEarly(circle, other));
+                List<MemberId> chosen =
+                        circle.distinct(able).stream().limit(needed).toList();
                 if (chosen.size() == needed) {
                     wantsTry = false;
+                    triedEarly = true;
                     open++;
                     busy.addAll(chosen);
-                    return () -> attempt(circle, chosen);
+                    return () -> attempt(circle, chosen, early);
                 }
+            }
+            if (early) {
+                return asked.isDone() ? () -> goOnAfter(applied) : () -> {};
             }
             if (!askedAll) {
                 askedAll = true;
@@ -229,7 +267,18 @@ final class JointSigning {
             return () -> result.completeExceptionally(new KeyUnusableException(why));
         }
 
-        private Stream<MemberId> ranked(Set<MemberId> fitting) {
+        private boolean answersEarly(Circle circle, MemberId other) {
+            return circle.others().get(other).getProofsCount() > 0
+                    && partners.trouble(other).isEmpty();
+        }
+
+        /** An entry makes a guess the mark as soon as the node has asked for it. Then every partner signs it. */
+        private void goOnAfter(long applied) {
+            CompletableFuture<Void> unused =
+                    around.applied().reached(applied + 1, left()).thenRun(() -> run(this::goOn));
+        }
+
+        private Stream<MemberId> ranked(Set<MemberId> fitting, long appliedIndex) {
             record Ranked(MemberId id, boolean avoided, boolean lacksEntry, long roundTripNanos) {}
             return fitting.stream()
                     .filter(id -> !busy.contains(id) && failures.getOrDefault(id, 0) < TRIES_OF_A_PARTNER)
@@ -251,8 +300,8 @@ final class JointSigning {
             goOn();
         }
 
-        private void attempt(Circle circle, List<MemberId> chosen) {
-            Try attempt = new Try(circle, chosen);
+        private void attempt(Circle circle, List<MemberId> chosen, boolean early) {
+            Try attempt = new Try(circle, chosen, early);
             chosen.forEach(other -> attempt.await(other, stock.take(other, circle.own()), attempt::committed));
             long farthest =
                     chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
@@ -265,11 +314,12 @@ final class JointSigning {
         private final class Try {
             private final Circle circle;
             private final List<MemberId> chosen;
+            private final boolean early;
             private final Map<MemberId, Pair> pairs = new HashMap<>();
             private final Map<MemberId, ByteString> shares = new HashMap<>();
             /** Those whose commitment or share this try waits for. */
             private final Set<MemberId> awaited;
-            /** Made while the partners make theirs. */
+            /** Made while the partners make theirs, and complete once the bytes are admitted here. */
             private final CompletableFuture<FrostSession> session = new CompletableFuture<>();
 
             /** Set before the session is complete. */
@@ -277,7 +327,8 @@ final class JointSigning {
 
             private boolean over;
 
-            Try(Circle circle, List<MemberId> chosen) {
+            Try(Circle circle, List<MemberId> chosen, boolean early) {
+                this.early = early;
                 this.circle = circle;
                 this.chosen = chosen;
                 this.awaited = new HashSet<>(chosen);
@@ -322,24 +373,38 @@ final class JointSigning {
                 nonces = ownNonces();
                 List<FrostCommitment> signers = new ArrayList<>(List.of(nonces.commitment()));
                 pairs.values().forEach(pair -> signers.add(pair.theirs()));
+                long appliedIndex = around.applied().get();
                 Sign.Builder sign = Sign.newBuilder()
                         .setSubject(subject)
+                        .setEarly(early)
                         .setExpected(subject.hasReserved() ? bytes : ByteString.EMPTY)
                         .setAppliedIndex(appliedIndex)
                         .setGeneration(circle.own().generation());
                 signers.forEach(one -> sign.putCommitments(one.index(), one.bytes()));
                 for (MemberId partner : chosen) {
-                    sign.setCommitTerm(around.member()
-                            .announceCommit(partner, appliedIndex)
-                            .orElse(0));
+                    if (!early) {
+                        sign.setCommitTerm(around.member()
+                                .announceCommit(partner, appliedIndex)
+                                .orElse(0));
+                    }
                     await(partner, partners.call(partner, Call.newBuilder().setSign(sign), left()), this::answered);
                 }
-                session.complete(new FrostSession(key, signers, admitted()));
+                FrostSession joint = new FrostSession(key, signers, bytes);
+                boolean low = early && holders.isLow(circle);
+                CompletableFuture<Void> unused = asked.thenRun(() -> runHere(() -> {
+                    admit(low);
+                    session.complete(joint);
+                }));
             }
 
-            private ByteString admitted() {
+            /** Always by the applied ledger (promise S2), in which a guess of this member counts too. */
+            private void admit(boolean low) {
                 try {
-                    return rule.admit(key, subject);
+                    rule.admit(
+                            key,
+                            subject,
+                            Optional.of(new Early(
+                                    around.member().self(), around.member().ledger(), low)));
                 } catch (ShareRefusal refusal) {
                     throw new ShareRefusal("this member gives no share: " + refusal.getMessage());
                 }
@@ -352,7 +417,8 @@ final class JointSigning {
                                 && drawn.nonces().commitment().index()
                                         == circle.own().index()
                         ? drawn.nonces()
-                        : FrostNonces.draw(circle.own(), around.random());
+                        : Drawn.now(circle.own(), around.random(), around.clock(), ByteString.EMPTY)
+                                .nonces();
             }
 
             void answered(MemberId other, Reply reply) {
@@ -383,7 +449,7 @@ final class JointSigning {
                     List<ByteString> all = new ArrayList<>(shares.values());
                     all.add(joint.sign(nonces, circle.own()));
                     Optional<ByteString> signature = aggregate(joint, all);
-                    Optional<MemberId> culprit = signature.filter(verifies).isPresent()
+                    Optional<MemberId> culprit = signature.filter(asked.join()).isPresent()
                             ? Optional.empty()
                             : chosen.stream()
                                     .filter(other -> !isRight(joint, other))
@@ -398,7 +464,8 @@ final class JointSigning {
                     // If it is wrong and no partner is to blame, the caller's own check raises the alarm.
                     result.complete(signature.orElseThrow());
                 }
-                prepare(own);
+                Future<?> unused =
+                        around.signing().schedule(() -> prepare(own), REFILL_DELAY.toNanos(), TimeUnit.NANOSECONDS);
             }
 
             private Optional<ByteString> aggregate(FrostSession joint, List<ByteString> all) {
@@ -419,7 +486,7 @@ final class JointSigning {
                 synchronized (Signing.this) {
                     busy.removeAll(awaited);
                     awaited.clear();
-                    failures.merge(other, 1, Integer::sum);
+                    failures.merge(other, early ? 0 : 1, Integer::sum);
                     reasons.add(reason);
                     // Also after a try that was overdue: this partner may be the only one, and is free again.
                     wantsTry |= !over;
@@ -431,7 +498,7 @@ final class JointSigning {
 
             void overdue() {
                 synchronized (Signing.this) {
-                    if (over || result.isDone()) {
+                    if (over || result.isDone() || shares.size() == chosen.size()) {
                         return;
                     }
                     awaited.forEach(other -> partners.slow(other));

@@ -2,14 +2,18 @@ package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
+import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.threshold.FrostCommitment;
 import io.raftkms.protocol.threshold.FrostNonces;
 import io.raftkms.protocol.threshold.FrostSession;
 import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.threshold.ShareRule.Early;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
+import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -23,6 +27,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -41,11 +47,19 @@ final class ShareGiving {
     private static final int MOST_OFFERED = 256;
     /** A leader that waits longer has asked another member. */
     private static final Duration APPLY_LIMIT = Duration.ofSeconds(2);
+    /** An early call is sent together with its entry. If the entry takes longer, the leader needs the time for a second try. */
+    private static final Duration APPEND_LIMIT = Duration.ofSeconds(1);
 
     private record Caller(MemberId member, ConsensusPublicKey key) {}
 
     /** Nonces, and when they were drawn by the wall clock. */
     record Drawn(FrostNonces nonces, long millis) {
+        /** @param ofCaller the commitment of the member that asks for the nonces; empty if there is none */
+        static Drawn now(KeyShare own, SecureRandom random, Clock clock, ByteString ofCaller) {
+            long millis = clock.millis();
+            return new Drawn(FrostNonces.draw(own, random, millis, ofCaller), millis);
+        }
+
         boolean isFresh(Clock clock) {
             return Math.abs(clock.millis() - millis) < NONCE_LIFE.toMillis();
         }
@@ -55,6 +69,7 @@ final class ShareGiving {
     private record Offered(Drawn drawn, Optional<FrostCommitment> ofCaller) {}
 
     private final ShareRule rule;
+    private final ClusterMember member;
     private final AppliedIndex applied;
     private final Clock clock;
     private final SecureRandom random;
@@ -62,13 +77,13 @@ final class ShareGiving {
     private final Map<Caller, Map<ByteString, Offered>> offered = new HashMap<>();
     private final Set<Caller> drawingFor = ConcurrentHashMap.newKeySet();
 
-    /** @param signing computes signature shares */
-    ShareGiving(ShareRule rule, AppliedIndex applied, Clock clock, SecureRandom random, Executor signing) {
+    ShareGiving(ShareRule rule, Surroundings around) {
         this.rule = rule;
-        this.applied = applied;
-        this.clock = clock;
-        this.random = random;
-        this.signing = signing;
+        this.member = around.member();
+        this.applied = around.applied();
+        this.clock = around.clock();
+        this.random = around.random();
+        this.signing = around.signing();
     }
 
     /** Draws nonces and returns their commitments. That takes a while, so a caller gets one offer at a time. */
@@ -85,9 +100,10 @@ final class ShareGiving {
             Optional<FrostCommitment> ofCaller = i < asked.getCommitmentsCount()
                     ? Optional.of(FrostCommitment.of(asked.getHolding().getIndex(), asked.getCommitments(i)))
                     : Optional.empty();
-            FrostNonces nonces = FrostNonces.draw(own, random);
-            keep(caller, new Offered(new Drawn(nonces, clock.millis()), ofCaller));
-            commitments.add(nonces.commitment().bytes());
+            Drawn drawn = Drawn.now(
+                    own, random, clock, ofCaller.map(FrostCommitment::bytes).orElse(ByteString.EMPTY));
+            keep(caller, new Offered(drawn, ofCaller));
+            commitments.add(drawn.nonces.commitment().bytes());
         }
         return commitments;
     }
@@ -105,8 +121,13 @@ final class ShareGiving {
         offered.values().removeIf(Map::isEmpty);
     }
 
-    /** The signature share, as soon as this member has applied as much as the caller. Fails with {@link ShareRefusal}. */
-    CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked) {
+    /**
+     * The signature share, as soon as this member has applied as much as the caller or, for an early call, has the entry in
+     * its log. Fails with {@link ShareRefusal}.
+     *
+     * @param low whether the threshold is {@link ProvenHolders low} for this signature
+     */
+    CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked, boolean low) {
         ConsensusPublicKey key = own.publicKey();
         Offered taken = take(new Caller(caller, key), asked.getCommitmentsOrDefault(own.index(), ByteString.EMPTY));
         Drawn drawn = taken.drawn;
@@ -116,27 +137,53 @@ final class ShareGiving {
                         ? drawn.nonces.commitment()
                         : checked(one.getKey(), one.getValue(), taken.ofCaller))
                 .toList();
-        // The slow part needs no secret, and is done while the entry is applied.
+        // The slow part needs no secret, and is done while the entry is on its way.
         ByteString expected = asked.getSubject().hasReserved()
                 ? asked.getExpected()
                 : asked.getSubject().getText();
         FrostSession prepared = new FrostSession(key, signers, expected);
-        Supplier<ByteString> share = () -> {
+        Function<Optional<Early>, ByteString> share = early -> {
             ShareRefusal.unless(drawn.isFresh(clock), "its nonces have expired");
-            ByteString admitted = rule.admit(key, asked.getSubject());
+            ByteString admitted = rule.admit(key, asked.getSubject(), early);
             FrostSession session = admitted.equals(expected) ? prepared : new FrostSession(key, signers, admitted);
             return session.sign(drawn.nonces, own);
         };
+        if (asked.getEarly()) {
+            ShareRefusal.unless(!caller.equals(member.self()), "it is not its own partner");
+            CompletableFuture<Early> logged = new CompletableFuture<>();
+            awaitEntry(key, asked.getSubject(), () -> new Early(caller, member.expectedLedger(), low), logged);
+            return logged.orTimeout(APPEND_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                    .handle((early, late) -> {
+                        ShareRefusal.unless(late == null, "its log does not have the entry");
+                        return share.apply(Optional.of(early));
+                    });
+        }
         if (ShareRule.isSelfTest(asked.getSubject()) || applied.get() >= asked.getAppliedIndex()) {
-            return CompletableFuture.completedFuture(share.get());
+            return CompletableFuture.completedFuture(share.apply(Optional.empty()));
         }
         return applied.reached(asked.getAppliedIndex(), APPLY_LIMIT)
                 .handleAsync(
                         (reached, late) -> {
                             ShareRefusal.unless(late == null, "it has not applied the log that far");
-                            return share.get();
+                            return share.apply(Optional.empty());
                         },
                         signing);
+    }
+
+    private void awaitEntry(
+            ConsensusPublicKey key, Subject subject, Supplier<Early> terms, CompletableFuture<Early> logged) {
+        if (logged.isDone()) {
+            return;
+        }
+        // In this order, so that no entry is missed.
+        CompletableFuture<Void> appended = member.nextAppend();
+        Early early = terms.get();
+        if (ShareRule.awaitsEntry(key, subject, early)) {
+            CompletableFuture<Void> unused = CompletableFuture.anyOf(appended, logged)
+                    .thenRunAsync(() -> awaitEntry(key, subject, terms, logged), signing);
+        } else {
+            logged.complete(early);
+        }
     }
 
     private static FrostCommitment checked(int index, ByteString bytes, Optional<FrostCommitment> known) {

@@ -1,8 +1,11 @@
 package io.raftkms.signer.signing.threshold;
 
 import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.DoubleSignRule;
+import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.consensus.rule.Reservation;
@@ -19,27 +22,36 @@ import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reserved;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.io.IOException;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides whether this member gives its signature share. It asks only its own applied ledger and its own configuration,
- * so promises S2, S7 and S8 hold for each member by itself, whatever the caller says.
+ * Decides whether this member gives its signature share. It asks only its own log, its own record and its own
+ * configuration, whatever the caller says.
  *
  * <table>
  * <caption>When a share is given</caption>
  * <tr><td>vote or proposal<td>the ledger has these bytes at this position, and not as a guess; and {@link GivenShares}
  *     has no others. The bytes come from the ledger, not from the caller
- * <tr><td>vote extension<td>the ledger has a precommit for a block at its height and round; the key is not sealed
+ * <tr><td>the same, {@link Early early}<td>the caller leads, and the ledger will have these bytes if this member's log is
+ *     committed. {@link GivenShares} has no others, and records them unless the threshold is {@link ProvenHolders low}
+ * <tr><td>a guess, early<td>the same, if the guess is the caller's, the threshold is low, and the key is not paused
+ * <tr><td>vote extension<td>a share is given for a precommit for a block at its height and round; the key is neither sealed
+ *     nor paused at that height; {@link ExtensionLimit} allows it
  * <tr><td>raw bytes<td>the chain's network here has them on its allow-list; the key is neither sealed nor paused; they
  *     do not belong to a height far above the mark
  * <tr><td>the text of the self-test<td>always
  * <tr><td>anything else<td>never
  * </table>
+ *
+ * <p>An early share waits for the entry so that a recorded hash rarely costs a vote: a leader that overwrites the entry was
+ * elected by a majority without it, and these members have recorded nothing.
  */
 final class ShareRule {
     /** Each chain whose record a newcomer takes over keeps a file open. */
@@ -48,8 +60,37 @@ final class ShareRule {
     private final ClusterMember member;
     private final OwnKeys keys;
     private final GivenShares given;
+    private final ExtensionLimit extensions;
 
-    ShareRule(ClusterMember member, OwnKeys keys, GivenShares given) {
+    /**
+     * The terms of a share for an entry that may be uncommitted, or a guess.
+     *
+     * @param ledger the ledger that has the entry
+     * @param low whether the threshold is {@link ProvenHolders low} for this signature
+     */
+    record Early(MemberId caller, LedgerState ledger, boolean low) {}
+
+    /** The reservation that a vote, proposal or extension needs. */
+    private record Needed(KeyId key, HeightRoundStep at, Predicate<ByteString> fits, String ifMissing) {
+        /** @param guesser the member whose guesses count */
+        Optional<ByteString> in(LedgerState ledger, Optional<MemberId> guesser) {
+            return ledger.key(key)
+                    .filter(state -> state.guessAt(at).isEmpty()
+                            || state.guessAt(at).map(Guess::member).equals(guesser.map(MemberId::toString)))
+                    .flatMap(state -> state.recent().at(at))
+                    // A forged snapshot could put the bytes of an old position under a new one.
+                    .filter(one -> DoubleSignRule.wellFormed(key, one))
+                    .map(Reservation::signBytes)
+                    .filter(fits);
+        }
+
+        boolean isGuessedIn(LedgerState ledger) {
+            return ledger.key(key).flatMap(state -> state.guessAt(at)).isPresent();
+        }
+    }
+
+    ShareRule(ClusterMember member, OwnKeys keys, GivenShares given, Clock clock) {
+        this.extensions = new ExtensionLimit(clock);
         this.member = member;
         this.keys = keys;
         this.given = given;
@@ -83,28 +124,73 @@ final class ShareRule {
         return subject.getText().equals(VerifiedKey.SELF_TEST);
     }
 
+    private static Optional<Needed> needed(ConsensusPublicKey key, Subject subject) {
+        if (subject.hasReserved()) {
+            Reserved named = subject.getReserved();
+            return Optional.of(new Needed(
+                    new KeyId(named.getChainId(), key),
+                    position(named),
+                    bytes -> GivenShares.sha256(bytes).equals(named.getSha256()),
+                    "its ledger has not reserved these bytes at "));
+        }
+        if (CanonicalMessage.parse(subject.getText()).orElse(null) instanceof CanonicalExtension extension) {
+            return Optional.of(new Needed(
+                    new KeyId(extension.chainId(), key),
+                    new HeightRoundStep(extension.height(), Math.toIntExact(extension.round()), Step.PRECOMMIT),
+                    bytes -> CanonicalMessage.parse(bytes).orElse(null) instanceof CanonicalVote vote
+                            && !vote.blockId().isNil(),
+                    "its ledger has no precommit for a block that belongs to this extension, at "));
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the subject belongs to a guess that is open in the applied ledger. */
+    boolean isGuessed(ConsensusPublicKey key, Subject subject) {
+        return needed(key, subject)
+                .filter(one -> one.isGuessedIn(member.ledger()))
+                .isPresent();
+    }
+
+    /** Whether the entry that the subject needs is missing, and can still come. */
+    static boolean awaitsEntry(ConsensusPublicKey key, Subject subject, Early early) {
+        return needed(key, subject)
+                .filter(one -> one.in(early.ledger, Optional.of(early.caller)).isEmpty())
+                .flatMap(one ->
+                        early.ledger.key(one.key).filter(state -> state.mark().compareTo(one.at) < 0))
+                .isPresent();
+    }
+
     /**
      * The bytes for which a share may be given now.
      *
+     * @param early empty if only applied reservations count
      * @throws ShareRefusal otherwise
      */
-    ByteString admit(ConsensusPublicKey key, Subject subject) {
+    ByteString admit(ConsensusPublicKey key, Subject subject, Optional<Early> early) {
         if (isSelfTest(subject)) {
             return VerifiedKey.SELF_TEST;
         }
-        if (subject.hasReserved()) {
-            return reserved(key, subject.getReserved());
+        Optional<Needed> needed = needed(key, subject);
+        if (needed.isEmpty()) {
+            return rawBytes(key, subject.getText());
         }
-        ByteString text = subject.getText();
-        if (CanonicalMessage.parse(text).orElse(null) instanceof CanonicalExtension extension) {
-            KeyState state = state(key, extension.chainId());
-            ShareRefusal.unless(!state.sealed(), "the key is sealed");
-            ShareRefusal.unless(
-                    state.recent().ascending().stream().anyMatch(one -> isPrecommitOf(extension, one, state)),
-                    "its ledger has no precommit for a block that belongs to this extension");
-            return text;
-        }
-        return rawBytes(key, text);
+        ByteString reserved = reserved(needed.get(), early);
+        return subject.hasReserved() ? reserved : extension(needed.get(), subject.getText(), early);
+    }
+
+    private ByteString extension(Needed precommit, ByteString text, Optional<Early> early) {
+        requireSigning(precommit, early.map(Early::ledger).orElseGet(member::ledger));
+        ShareRefusal.unless(
+                extensions.allows(precommit.key, precommit.at, GivenShares.sha256(text)),
+                "it has given shares for " + ExtensionLimit.MOST + " other extensions of this precommit");
+        return text;
+    }
+
+    private static void requireSigning(Needed needed, LedgerState ledger) {
+        KeyState state = ledger.key(needed.key).orElseThrow();
+        ShareRefusal.unless(!state.sealed(), "the key is sealed");
+        ShareRefusal.unless(
+                state.pause().filter(pause -> pause.covers(needed.at.height())).isEmpty(), "the key is paused");
     }
 
     private ByteString rawBytes(ConsensusPublicKey key, ByteString text) {
@@ -129,24 +215,39 @@ final class ShareRule {
         throw new ShareRefusal(why);
     }
 
-    private ByteString reserved(ConsensusPublicKey key, Reserved named) {
-        KeyState state = state(key, named.getChainId());
-        HeightRoundStep at = position(named);
-        // A forged snapshot could put the bytes of an old position under a new one.
-        ByteString bytes = state.recent()
-                .at(at)
-                .filter(one -> state.guessAt(at).isEmpty() && DoubleSignRule.wellFormed(state.key(), one))
-                .map(Reservation::signBytes)
-                .filter(found -> GivenShares.sha256(found).equals(named.getSha256()))
-                .orElseThrow(() -> new ShareRefusal("its ledger has not reserved these bytes at " + at));
+    private ByteString reserved(Needed needed, Optional<Early> early) {
+        // In this order, so that the state has what was found.
+        Optional<ByteString> applied = needed.in(member.ledger(), Optional.empty());
+        KeyState state = state(needed.key.publicKey(), needed.key.chainId());
+        ByteString bytes = applied.or(() -> early.flatMap(terms -> expected(needed, terms)))
+                .orElseThrow(() -> new ShareRefusal(needed.ifMissing + needed.at));
+        ByteString hash = GivenShares.sha256(bytes);
         try {
-            if (!given.allows(state, at, named.getSha256())) {
-                throw new ShareRefusal("it has known other bytes at or above " + at + "; see raftkms cluster status");
+            boolean allowed = applied.isPresent()
+                    ? given.allows(state, needed.at, hash)
+                    : given.allowsEarly(state, needed.at, hash, !early.orElseThrow().low);
+            if (!allowed) {
+                throw new ShareRefusal(
+                        "it has known other bytes at or above " + needed.at + "; see raftkms cluster status");
             }
         } catch (IOException e) {
             throw unrecorded(e);
         }
         return bytes;
+    }
+
+    private Optional<ByteString> expected(Needed needed, Early early) {
+        // This member signs a guess of its own only after Guesses has made sure that it will never return it.
+        // ShareGiving refuses early calls that come in this member's name.
+        if (!early.caller.equals(member.self())) {
+            ShareRefusal.unless(
+                    member.leadership().leader().equals(Optional.of(early.caller)), "it does not follow this member");
+            if (needed.isGuessedIn(early.ledger)) {
+                ShareRefusal.unless(early.low, "it gives no share for a guess with this threshold");
+                requireSigning(needed, early.ledger);
+            }
+        }
+        return needed.in(early.ledger, Optional.of(early.caller));
     }
 
     private KeyState state(ConsensusPublicKey key, String chainId) {
@@ -214,16 +315,6 @@ final class ShareRule {
 
     private static ShareRefusal unrecorded(IOException e) {
         return new ShareRefusal("it cannot record its position in data/given-shares: " + e.getMessage());
-    }
-
-    private static boolean isPrecommitOf(CanonicalExtension extension, Reservation reserved, KeyState state) {
-        HeightRoundStep at = reserved.at();
-        return at.height() == extension.height()
-                && at.round() == extension.round()
-                && at.step() == Step.PRECOMMIT
-                && state.guessAt(at).isEmpty()
-                && CanonicalMessage.parse(reserved.signBytes()).orElse(null) instanceof CanonicalVote vote
-                && !vote.blockId().isNil();
     }
 
     /** A member does not do what it was asked. The message says why, speaks of the member as "it", and has no secret. */

@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -94,6 +95,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     private record OfKey(
             Partners partners,
+            ProvenHolders holders,
             JointSigning signing,
             Rosters rosters,
             Resharing resharing,
@@ -142,11 +144,10 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         this.audit = audit;
         this.fileWatch = new ShareFileWatch(member, keys, audit);
         this.given = new GivenShares(data.givenShares());
-        this.rule = new ShareRule(member, keys, given);
-        this.giving = new ShareGiving(rule, applied, clock, random, signing);
+        this.rule = new ShareRule(member, keys, given, clock);
+        this.giving = new ShareGiving(rule, around);
         this.wholeKeys = new WholeKeyRefusal(nanoTime);
-        this.status =
-                new ShareStatus(member, keys, given, fileWatch, file -> of(file).partners, file -> of(file).rosters);
+        this.status = new ShareStatus(member, keys, given, fileWatch, this::partners, file -> of(file).rosters);
     }
 
     public ShareStatus status() {
@@ -159,15 +160,31 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return of(own).signing.sign(own, bytes, deadline, verifies);
     }
 
+    @Override
+    public void askAhead(ShareKeyFile own, ByteString bytes) {
+        of(own).signing.askAhead(own, bytes);
+    }
+
+    @Override
+    public boolean allowsGuesses(ShareKeyFile own) {
+        return of(own).signing.allowsGuesses(own);
+    }
+
+    Partners partners(ShareKeyFile file) {
+        return of(file).partners;
+    }
+
     private OfKey of(ShareKeyFile file) {
         return byKey.computeIfAbsent(file.publicKey(), key -> {
             Partners partners = new Partners(
                     key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
             Rosters rosters = new Rosters(data.shareHolders(), key);
             Resharing resharing = new Resharing(key, partners, rosters, rule, audit, around);
+            ProvenHolders holders = new ProvenHolders(member.self());
             return new OfKey(
                     partners,
-                    new JointSigning(key, partners, rule, around),
+                    holders,
+                    new JointSigning(key, partners, holders, rule, around),
                     rosters,
                     resharing,
                     new ReshareCoordinator(resharing, partners, rosters, around, coordinating));
@@ -234,13 +251,21 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             case SIGN -> {
                 Sign sign = call.getSign();
                 member.learnCommit(caller, sign.getCommitTerm(), sign.getAppliedIndex());
-                yield giving.sign(caller, share(file, sign.getGeneration()), sign)
+                KeyShare own = share(file, sign.getGeneration());
+                yield giving.sign(caller, own, sign, sign.getEarly() && isLow(file, own, caller, sign))
                         .thenApply(reply::setValue);
             }
             case RESHARE -> of(file).resharing.answer(caller, file, call.getReshare());
             case QUESTION_NOT_SET ->
                 throw new ShareRefusal("it does not know this call; upgrade all members to one version");
         };
+    }
+
+    private boolean isLow(ShareKeyFile file, KeyShare own, MemberId caller, Sign sign) {
+        OfKey key = of(file);
+        Set<Integer> signers = sign.getCommitmentsMap().keySet();
+        return key.partners.circles(file.shares()).stream()
+                .anyMatch(circle -> circle.own().equals(own) && key.holders.isLowFor(circle, caller, signers));
     }
 
     /** @throws ShareRefusal if the file has no share of this generation */
@@ -270,6 +295,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             if (share.threshold() != holding.getThreshold()) {
                 holding.putOlderThresholds(share.generation(), share.threshold());
             }
+            holding.putProofs(share.generation(), of(file.get()).holders.proofOf(share));
             holding.setIndex(share.index()).putPublicShares(share.generation(), share.publicShare());
         }
         return holding.build();

@@ -236,7 +236,7 @@ class NetworkSigningTest {
                     7,
                     (chain, result) -> guessed.add(result),
                     GuessRecord.NONE,
-                    release::signAhead,
+                    release,
                     Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),
                     () -> 0);
             signing = new LeaderSigning(

@@ -89,7 +89,7 @@ class SigningConditionsTest {
                 7,
                 (chain, result) -> {},
                 new NothingSigned(),
-                member.release::signAhead,
+                member.release,
                 Clock.systemUTC(),
                 member.nanos::get);
         assertThat(member.guesses.mayReturnOfEarlierRun(member.keyId, earlier))

@@ -62,7 +62,7 @@ final class SigningMember {
             7,
             (chain, result) -> guessed.add(result),
             GuessRecord.NONE,
-            release::signAhead,
+            release,
             Clock.systemUTC(),
             nanos::get);
     final ManualScheduler scheduler = new ManualScheduler();

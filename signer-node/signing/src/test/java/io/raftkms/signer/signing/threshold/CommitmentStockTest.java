@@ -62,8 +62,9 @@ class CommitmentStockTest {
     }
 
     private List<ByteString> answer(Asked asked) {
-        List<ByteString> offered = Stream.generate(() ->
-                        FrostNonces.draw(shares.get(1), random).commitment().bytes())
+        List<ByteString> offered = Stream.generate(() -> FrostNonces.draw(shares.get(1), random, 0, ByteString.EMPTY)
+                        .commitment()
+                        .bytes())
                 .limit(asked.call.getOffer().getCount())
                 .toList();
         asked.reply.complete(Reply.newBuilder()

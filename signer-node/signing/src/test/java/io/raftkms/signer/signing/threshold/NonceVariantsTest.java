@@ -33,8 +33,8 @@ class NonceVariantsTest {
                 Arguments.of(
                         "offers twice",
                         "ShareGiving",
-                        "FrostNonces.draw(own, random)",
-                        "FrostNonces.draw(own, " + SEEDED.formatted(7) + ")"),
+                        "FrostNonces.draw(own, random,",
+                        "FrostNonces.draw(own, " + SEEDED.formatted(7) + ","),
                 Arguments.of(
                         "answers after a restart",
                         "ShareGiving",
@@ -45,7 +45,8 @@ class NonceVariantsTest {
                         "leader tries twice with one pair",
                         "JointSigning",
                         "nonces = ownNonces()",
-                        "nonces = FrostNonces.draw(circle.own(), " + SEEDED.formatted("subject.hashCode()") + ")"));
+                        "nonces = FrostNonces.draw(circle.own(), " + SEEDED.formatted("subject.hashCode()")
+                                + ", 0, ByteString.EMPTY)"));
     }
 
     @Test

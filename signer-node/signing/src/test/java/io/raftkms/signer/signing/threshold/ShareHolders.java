@@ -7,7 +7,9 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.KeySelection;
+import io.raftkms.consensus.ledger.LedgerState;
 import io.raftkms.consensus.rule.Enrolment;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.Pause;
@@ -138,6 +140,26 @@ final class ShareHolders implements AutoCloseable {
         holders.values().forEach(one -> one.apply(command));
     }
 
+    /** Puts a command into the log of all members, uncommitted. */
+    void append(Command command) {
+        holders.values().forEach(one -> one.append(command));
+    }
+
+    /** All other members follow this one. */
+    void elect(String name) {
+        holders.values().forEach(one -> one.member.follow(get(name).id, 1));
+        get(name).member.lead(1);
+    }
+
+    /** Every member asks the others what they hold. */
+    void introduce() {
+        holders.values()
+                .forEach(one -> one.keys
+                        .partners(one.own.share().orElseThrow())
+                        .askAll()
+                        .join());
+    }
+
     Command.Reserve reserve(Vote vote) {
         ByteString bytes = SignBytes.vote(Requests.CHAIN, vote);
         return new Command.Reserve(
@@ -203,7 +225,7 @@ final class ShareHolders implements AutoCloseable {
                                         .setGeneration(1)
                                         .putCommitments(
                                                 1,
-                                                FrostNonces.draw(dealt.get(0), random)
+                                                FrostNonces.draw(dealt.get(0), random, 0, ByteString.EMPTY)
                                                         .commitment()
                                                         .bytes())
                                         .putCommitments(2, commitment)))
@@ -252,13 +274,32 @@ final class ShareHolders implements AutoCloseable {
         private volatile CompletableFuture<byte[]> ended = new CompletableFuture<>();
 
         private final AppliedIndex applied = new AppliedIndex(AppliedObserver.NONE);
+        private volatile Optional<Command> uncommitted = Optional.empty();
+        private volatile CompletableFuture<Void> nextAppend = new CompletableFuture<>();
 
         Holder(String name) throws IOException {
             id = new MemberId(name, String.format("%016x", new BigInteger(name, Character.MAX_RADIX)));
             home = Files.createDirectories(directory.resolve(name));
         }
 
+        /** Overwrites the uncommitted command, if there is one. */
+        void append(Command command) {
+            uncommitted = Optional.of(command);
+            CompletableFuture<Void> awaited = nextAppend;
+            nextAppend = new CompletableFuture<>();
+            awaited.complete(null);
+        }
+
+        private LedgerState expectedLedger() {
+            LedgerState ledger = member.ledger();
+            return uncommitted
+                    .map(command -> ledger.apply(new Entry(ledger.version(), command), applied.get() + 1)
+                            .next())
+                    .orElse(ledger);
+        }
+
         void apply(Command command) {
+            uncommitted = Optional.empty();
             applied.passed(1, member.commit(command).index());
         }
 
@@ -347,6 +388,8 @@ final class ShareHolders implements AutoCloseable {
                             GroupConfiguration.configured(holders.values().stream()
                                     .map(one -> new MemberSettings.Member(one.id, one.id.name(), 26670, 26671, false))
                                     .toList());
+                        case "expectedLedger" -> expectedLedger();
+                        case "nextAppend" -> nextAppend;
                         case "callStatus" -> send((MemberId) arguments[0], (byte[]) arguments[1]);
                         default -> method.invoke(member, arguments);
                     });

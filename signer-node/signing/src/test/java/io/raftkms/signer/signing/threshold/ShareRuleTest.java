@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.ledger.KeySelection;
 import io.raftkms.consensus.rule.Guess;
 import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.consensus.rule.Pause;
 import io.raftkms.consensus.rule.Reservation;
 import io.raftkms.protocol.network.Network;
 import io.raftkms.protocol.signbytes.BlockId;
@@ -22,6 +24,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalLong;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -98,7 +102,7 @@ class ShareRuleTest {
     }
 
     @Test
-    void givesNoShareForAGuess() {
+    void givesNoShareForAGuessUnlessAskedEarly() {
         members.reserved(1);
         Reservation next = members.reserve(Requests.prevote(2)).reservation();
         members.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
@@ -127,6 +131,38 @@ class ShareRuleTest {
         assertRefused(ask(extension(3)), "no precommit for a block");
         members.commit(new Command.Seal(members.key));
         assertRefused(ask(extension(2)), "sealed");
+    }
+
+    @Test
+    void givesNoShareForAnExtensionAtAPausedHeight() {
+        members.commit(members.reserve(Requests.precommit(1, EXTENSION)));
+        members.commit(members.reserve(Requests.precommit(2, EXTENSION)));
+
+        members.commit(new Command.Pause(new KeySelection.Every(), new Pause(OptionalLong.of(2))));
+        assertGiven(extension(1));
+        assertRefused(ask(extension(2)), "paused");
+
+        members.commit(new Command.Resume(new KeySelection.Every()));
+        assertGiven(extension(2));
+    }
+
+    @Test
+    void limitsTheDifferentExtensionsOfAPrecommit() {
+        IntFunction<ByteString> numbered =
+                number -> SignBytes.extension(Requests.CHAIN, 1, 0, ByteString.copyFromUtf8("price " + number));
+        members.commit(members.reserve(Requests.precommit(1, EXTENSION)));
+        for (int i = 0; i < ExtensionLimit.MOST; i++) {
+            assertGiven(numbered.apply(i));
+        }
+
+        assertRefused(ask(extension(1)), "other extensions");
+        assertGiven(numbered.apply(0));
+
+        members.clockAhead = ExtensionLimit.INTERVAL;
+        assertGiven(extension(1));
+        assertRefused(ask(numbered.apply(ExtensionLimit.MOST)), "other extensions");
+        members.commit(members.reserve(Requests.precommit(2, EXTENSION)));
+        assertGiven(extension(2));
     }
 
     @Test

@@ -1,0 +1,39 @@
+package io.raftkms.consensus.ratis;
+
+import io.raftkms.consensus.ledger.CommandCodec;
+import io.raftkms.consensus.ledger.LedgerState;
+import io.raftkms.consensus.ledger.UnknownEntryException;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+
+/** The ledger together with the index up to which the log is applied to it. */
+record AppliedLedger(LedgerState state, long index) {
+    /** A member that is further behind is catching up, and should not do that work twice. */
+    private static final int MOST_UNAPPLIED = 256;
+
+    /**
+     * What the ledger becomes if the entries after the index are committed. Changes nothing. An entry that cannot be read
+     * is left to the applying thread, which ends the process.
+     */
+    LedgerState withRestOf(RaftLog log) {
+        LedgerState expected = state;
+        try {
+            for (long next = index + 1; next <= index + MOST_UNAPPLIED; next++) {
+                LogEntryProto entry = log.get(next);
+                if (entry == null) {
+                    break;
+                }
+                if (entry.hasStateMachineLogEntry()) {
+                    byte[] command =
+                            entry.getStateMachineLogEntry().getLogData().toByteArray();
+                    expected =
+                            expected.apply(CommandCodec.decode(command), next).next();
+                }
+            }
+            return expected;
+        } catch (RaftLogIOException | UnknownEntryException e) {
+            return state;
+        }
+    }
+}

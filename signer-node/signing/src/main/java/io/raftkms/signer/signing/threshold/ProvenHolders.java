@@ -1,0 +1,84 @@
+package io.raftkms.signer.signing.threshold;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.MemberId;
+import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.protocol.threshold.PossessionProof;
+import io.raftkms.signer.signing.threshold.Partners.Circle;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * Finds out whether the threshold of one key is <em>low</em>: T is at most (N + 1) / 2, as with 2 of 3 and 3 of 5. Two sets
+ * of signers then need have only the leader in common. A dishonest leader gets two signatures for one position anyway, so a
+ * partner that binds itself to an entry that may still change would only risk the vote.
+ *
+ * <p>N does not come from the membership or from a definition, which a leader controls. It counts the different shares that
+ * fit this member's, and that come with a {@link PossessionProof}. A leader can make that number smaller, but never larger.
+ * Safe for several threads.
+ */
+final class ProvenHolders {
+    private static final int MOST_REMEMBERED = 256;
+
+    private record Claim(MemberId holder, ByteString publicShare, ByteString proof) {}
+
+    private final MemberId self;
+    private final Map<ByteString, ByteString> ownProofs = new HashMap<>();
+    private final Map<Claim, Boolean> checked = new HashMap<>();
+
+    ProvenHolders(MemberId self) {
+        this.self = self;
+    }
+
+    /** The proof that this member sends with its public share. */
+    synchronized ByteString proofOf(KeyShare own) {
+        return bounded(ownProofs).computeIfAbsent(own.publicShare(), any -> PossessionProof.of(own, self.toString()));
+    }
+
+    boolean isLow(Circle circle) {
+        return isLowAmong(circle, other -> true);
+    }
+
+    /** Whether the threshold is low even if only some of the other members count. */
+    boolean isLowAmong(Circle circle, Predicate<MemberId> counted) {
+        int others = circle.distinct(
+                        circle.others().keySet().stream().filter(counted).filter(other -> isProven(circle, other)))
+                .size();
+        return others + 1 >= 2 * circle.own().threshold() - 1;
+    }
+
+    /**
+     * Whether the threshold is low, and the signature needs the caller's own share. Otherwise somebody who has a certificate
+     * but no share could add up the signature shares of others.
+     *
+     * @param signers indices of the shares that sign
+     */
+    boolean isLowFor(Circle circle, MemberId caller, Set<Integer> signers) {
+        return isLow(circle)
+                && circle.others().containsKey(caller)
+                && isProven(circle, caller)
+                && signers.contains(circle.others().get(caller).getIndex());
+    }
+
+    private synchronized boolean isProven(Circle circle, MemberId other) {
+        ByteString proof =
+                circle.others().get(other).getProofsOrDefault(circle.own().generation(), ByteString.EMPTY);
+        return proof.size() == PossessionProof.BYTES
+                && bounded(checked)
+                        .computeIfAbsent(
+                                new Claim(other, circle.publicShare(other), proof),
+                                claim -> PossessionProof.verifies(
+                                        claim.proof(),
+                                        claim.publicShare(),
+                                        claim.holder().toString()));
+    }
+
+    private static <K, V> Map<K, V> bounded(Map<K, V> remembered) {
+        if (remembered.size() > MOST_REMEMBERED) {
+            remembered.clear();
+        }
+        return remembered;
+    }
+}

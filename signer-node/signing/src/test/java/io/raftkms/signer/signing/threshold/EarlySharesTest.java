@@ -1,0 +1,305 @@
+package io.raftkms.signer.signing.threshold;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.raftkms.consensus.ledger.Command;
+import io.raftkms.consensus.rule.Guess;
+import io.raftkms.consensus.rule.KnownVersions;
+import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.protocol.signbytes.SignBytes;
+import io.raftkms.protocol.signbytes.SignBytes.Vote;
+import io.raftkms.protocol.threshold.FrostNonces;
+import io.raftkms.protocol.threshold.PossessionProof;
+import io.raftkms.signer.signing.leader.Requests;
+import io.raftkms.signer.signing.threshold.ShareHolders.Holder;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Signature shares that are asked for together with the log entry, of a reservation or of a guess. */
+@Timeout(120)
+class EarlySharesTest {
+    private static final Vote BLOCK = Requests.precommit(2, ByteString.EMPTY);
+    private static final Vote NIL = new Vote(BLOCK.messageType(), 2, 0, BlockId.NIL, Requests.TIME, ByteString.EMPTY);
+    private static final ByteString EXTENSION =
+            SignBytes.extension(Requests.CHAIN, 2, 0, ByteString.copyFromUtf8("prices"));
+
+    @TempDir
+    private Path directory;
+
+    private ShareHolders members;
+    private Holder a;
+    private Holder b;
+
+    private void start(int threshold, int count) throws Exception {
+        members = new ShareHolders(directory, threshold, count);
+        a = members.get("a");
+        b = members.get("b");
+        members.reserved(1);
+        members.commit(new Command.FinalizeUpgrade(KnownVersions.newest()));
+        members.elect("a");
+        members.introduce();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        members.close();
+    }
+
+    private static ByteString bytes(Vote vote) {
+        return SignBytes.vote(Requests.CHAIN, vote);
+    }
+
+    private Command.Guess guess() {
+        return new Command.Guess(
+                members.key, new Guess(members.reserve(BLOCK).reservation().at(), a.id.toString(), 1, 1), bytes(BLOCK));
+    }
+
+    /** Member a asks ahead, and has the shares when this returns. */
+    private void collectAhead(ByteString bytes) {
+        List<Reply> replies = new CopyOnWriteArrayList<>();
+        members.network = (from, to, call, deliver) -> deliver.get().whenComplete((reply, failure) -> {
+            if (call.hasSign()) {
+                replies.add(reply);
+            }
+        });
+        // A partner that was slow just now would be left out.
+        members.introduce();
+        a.own.askAhead(bytes);
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(ShareHolders.LIMIT)
+                .until(() -> replies.size() == members.dealt.get(0).threshold() - 1);
+        assertThat(replies).extracting(Reply::getRefusal).containsOnly("");
+    }
+
+    private void cutOff() {
+        members.network = (from, to, call, deliver) -> new CompletableFuture<>();
+    }
+
+    private void assertSigns(Holder leader, ByteString bytes) {
+        assertThat(members.verifies(bytes, leader.sign(bytes))).isTrue();
+    }
+
+    /** Member a asks b early, for a signature of b and the shares with these indices. */
+    private CompletableFuture<String> refusalOfB(Vote vote, int... signers) {
+        Sign.Builder sign = Sign.newBuilder()
+                .setEarly(true)
+                .setGeneration(1)
+                .setSubject(ShareRule.subjectOf(bytes(vote)))
+                .putCommitments(2, members.commitmentOfB());
+        for (int index : signers) {
+            sign.putCommitments(
+                    index,
+                    FrostNonces.draw(members.dealt.get(0), new SecureRandom(), 0, ByteString.EMPTY)
+                            .commitment()
+                            .bytes());
+        }
+        return members.call("a", "b", Call.newBuilder().setSign(sign)).thenApply(Reply::getRefusal);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,3", "3,4"})
+    void precommitAndExtensionNeedNoCallAfterTheCommit(int threshold, int count) throws Exception {
+        start(threshold, count);
+        members.append(members.reserve(BLOCK));
+        collectAhead(bytes(BLOCK));
+        collectAhead(EXTENSION);
+
+        cutOff();
+        a.apply(members.reserve(BLOCK));
+
+        assertSigns(a, bytes(BLOCK));
+        assertSigns(a, EXTENSION);
+    }
+
+    @Test
+    void leaderAddsNoShareBeforeItHasAppliedTheEntry() throws Exception {
+        start(2, 3);
+        members.append(members.reserve(BLOCK));
+        collectAhead(bytes(BLOCK));
+
+        assertThatThrownBy(a.sign(bytes(BLOCK))::join).hasMessageContaining("this member gives no share");
+    }
+
+    @Test
+    void partnerWaitsForTheEntryAndAnswersOnlyItsLeader() throws Exception {
+        start(2, 3);
+        CompletableFuture<String> refusal = refusalOfB(BLOCK, 1);
+        assertThat(refusal).isNotDone();
+
+        b.append(members.reserve(BLOCK));
+
+        assertThat(refusal.join()).isEmpty();
+        assertThat(refusalOfB(NIL, 1).join()).contains("has not reserved");
+        members.elect("c");
+        assertThat(refusalOfB(BLOCK, 1).join()).contains("does not follow");
+    }
+
+    @Test
+    void overwrittenEntryCostsNoVoteWithTwoOfThree() throws Exception {
+        start(2, 3);
+        members.append(members.reserve(BLOCK));
+        assertThat(refusalOfB(BLOCK, 1).join()).isEmpty();
+
+        members.kill("a");
+        members.elect("c");
+        members.commit(members.reserve(NIL));
+
+        assertSigns(members.get("c"), bytes(NIL));
+    }
+
+    @Test
+    void earlyShareBindsWithThreeOfFourAndTheOthersSignOn() throws Exception {
+        start(3, 4);
+        b.append(members.reserve(BLOCK));
+        assertThat(refusalOfB(BLOCK, 1, 3).join()).isEmpty();
+
+        b.restart();
+        b.append(members.reserve(NIL));
+        assertThat(refusalOfB(NIL, 1, 4).join()).contains("has known other bytes");
+        members.commit(members.reserve(NIL));
+        assertThat(refusalOfB(NIL, 1, 4).join()).contains("has known other bytes");
+
+        assertSigns(a, bytes(NIL));
+        assertSigns(b, members.reserved(3));
+    }
+
+    @Test
+    void earlyShareBindsIfTheCallersOwnShareIsNotNeeded() throws Exception {
+        start(2, 3);
+        b.append(members.reserve(BLOCK));
+        assertThat(refusalOfB(BLOCK, 3).join()).isEmpty();
+
+        b.append(members.reserve(NIL));
+
+        assertThat(refusalOfB(NIL, 3).join()).contains("has known other bytes");
+    }
+
+    @Test
+    void noEarlyShareAtAPositionThatWasPassed() throws Exception {
+        start(2, 3);
+        assertSigns(b, members.reserved(5));
+        members.reservedAgain(2);
+
+        b.append(members.reserve(BLOCK));
+
+        assertThat(refusalOfB(BLOCK, 1).join()).contains("has known other bytes");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,3", "3,5"})
+    void guessedVoteNeedsNoCallAndItsExtensionNoEntry(int threshold, int count) throws Exception {
+        start(threshold, count);
+        assertThat(a.own.allowsGuesses()).isTrue();
+        members.append(guess());
+        collectAhead(bytes(BLOCK));
+        a.apply(guess());
+
+        assertSigns(a, EXTENSION);
+        cutOff();
+        assertSigns(a, bytes(BLOCK));
+    }
+
+    @Test
+    void returnedGuessIsNotSignedAndCostsNoVote() throws Exception {
+        start(2, 3);
+        members.commit(guess());
+        assertThat(refusalOfB(BLOCK, 1).join()).isEmpty();
+        collectAhead(bytes(BLOCK));
+
+        members.commit(new Command.Return(members.key, guess().guess()));
+        members.commit(members.reserve(NIL));
+        members.kill("c");
+
+        assertThatThrownBy(a.sign(bytes(BLOCK))::join).hasMessageContaining("has not reserved");
+        assertSigns(a, bytes(NIL));
+    }
+
+    @Test
+    void guessThatPartnersRefuseIsSignedOnceItIsTheMark() throws Exception {
+        start(3, 4);
+        assertThat(a.own.allowsGuesses()).isFalse();
+        members.commit(guess());
+        CompletableFuture<String> refusal = new CompletableFuture<>();
+        members.network = (from, to, call, deliver) -> deliver.get().whenComplete((reply, failure) -> {
+            if (call.hasSign()) {
+                refusal.complete(reply.getRefusal());
+            }
+        });
+
+        CompletableFuture<ByteString> signature = a.sign(bytes(BLOCK));
+        assertThat(refusal.join()).contains("no share for a guess");
+        members.commit(members.reserve(BLOCK));
+
+        assertThat(members.verifies(bytes(BLOCK), signature)).isTrue();
+    }
+
+    @Test
+    void voterThatOnlyClaimsAFifthShareDoesNotAllowGuesses() throws Exception {
+        start(3, 5);
+        members.commit(guess());
+        assertThat(refusalOfB(BLOCK, 1, 3).join()).isEmpty();
+
+        ByteString ofAnother =
+                PossessionProof.of(members.dealt.get(0), members.get("e").id.toString());
+        members.network = (from, to, call, deliver) -> deliver.get()
+                .thenApply(reply -> to.equals("e")
+                        ? reply.toBuilder()
+                                .setHolding(reply.getHolding().toBuilder().putProofs(1, ofAnother))
+                                .build()
+                        : reply);
+        members.introduce();
+
+        assertThat(refusalOfB(BLOCK, 1, 3).join()).contains("no share for a guess");
+    }
+
+    @Test
+    void guessingStopsWhileAHolderIsUnreachable() throws Exception {
+        start(2, 3);
+        members.kill("c");
+        members.introduce();
+        assertThat(a.own.allowsGuesses()).isFalse();
+
+        members.network = ShareHolders.SOUND;
+        members.introduce();
+        assertThat(a.own.allowsGuesses()).isTrue();
+    }
+
+    @Test
+    void partnersOfAnOlderReleaseAreAskedAfterTheCommit() throws Exception {
+        start(2, 3);
+        List<Call> calls = new CopyOnWriteArrayList<>();
+        members.network = (from, to, call, deliver) -> {
+            calls.add(call);
+            return deliver.get()
+                    .thenApply(reply -> reply.toBuilder()
+                            .setHolding(reply.getHolding().toBuilder().clearProofs())
+                            .build());
+        };
+        members.introduce();
+
+        a.own.askAhead(bytes(BLOCK));
+        members.commit(members.reserve(BLOCK));
+
+        assertSigns(a, bytes(BLOCK));
+        assertThat(calls).noneMatch(call -> call.getSign().getEarly());
+        assertThat(a.own.allowsGuesses()).isFalse();
+    }
+}
