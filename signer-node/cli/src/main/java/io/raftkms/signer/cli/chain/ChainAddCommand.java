@@ -7,6 +7,7 @@ import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.cli.keys.HorcruxConfiguration;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.ChainChanges;
 import io.raftkms.signer.service.api.ChainDefinition;
@@ -84,7 +85,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             ChainDefinition chain, boolean already, List<ChainText.NodeLine> nodes, List<String> notes, String next) {}
 
     /** @param before null if the cluster has never defined the chain */
-    private record Step(ChainDefinition before, Added added, GivenKey key) {}
+    private record Step(ChainDefinition before, ChainDefinition wanted, Added added, GivenKey key) {}
 
     ChainAddCommand(Environment environment) {
         super(environment);
@@ -180,10 +181,10 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
     }
 
     private List<IncomingChain> ofOldSigner(Path path) {
-        if (path.endsWith(HorcruxChains.CONFIGURATION)) {
+        if (path.endsWith(HorcruxConfiguration.FILE)) {
             return new HorcruxChains(path.getParent()).chains(key.threshold());
         }
-        if (Files.exists(path.resolve(HorcruxChains.CONFIGURATION))) {
+        if (Files.exists(path.resolve(HorcruxConfiguration.FILE))) {
             return new HorcruxChains(path).chains(key.threshold());
         }
         return new TmkmsChains(path, environment.directory(), key.threshold()).chains();
@@ -219,14 +220,21 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             throw new CommandException(MessageCode.DEFINITION_REFUSED, e.getMessage(), e);
         }
         known.plan(wanted);
-        return new Step(before, added(chain, wanted, network, exists, known), given);
+        ChainDefinition shown = new ChainDraft(wanted)
+                .key(wanted.publicKey(), given.threshold())
+                .definition();
+        return new Step(before, wanted, added(chain, shown, network, exists, known), given);
     }
 
     /** Only the key and the given options must agree, so the first command can be repeated after a {@code chain set}. */
     private ChainDefinition repeated(ChainDefinition present, GivenKey given, KnownChains known) {
+        // The push compares the threshold with the members' share files.
+        boolean shared = present.threshold() != null && given.threshold() != null;
+        ChainDefinition shown = known.shares().applyTo(present);
         ChainChanges.requireAllowed(
-                List.of(present),
-                new ChainDraft(present.id(), given.publicKey().hex(), given.threshold()).definition());
+                List.of(shown),
+                new ChainDraft(present.id(), given.publicKey().hex(), shared ? shown.threshold() : given.threshold())
+                        .definition());
         ChainDefinition wanted = settings.applyTo(present, known.defaultPorts(present.id()));
         if (!wanted.equals(present)) {
             throw new CommandException(
@@ -287,7 +295,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
 
     private KeyPush.Result carryOut(List<Step> steps, ChainClient cluster) {
         cluster.upgradeIfDue();
-        cluster.check(steps.get(0).before(), steps.get(0).added().chain());
+        cluster.check(steps.get(0).before(), steps.get(0).wanted());
         KeyPush push = new KeyPush(cluster.connection(), err(), key.yes(), key.to(), environment.random());
         List<String> undefined = steps.stream()
                 .filter(step -> !step.added().already())
@@ -299,7 +307,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                         ? "No definition was changed."
                         : "The cluster does not define " + String.join(", ", undefined) + " yet.");
         cluster.defineAll(steps.stream()
-                .map(step -> new Change(step.before(), step.added().chain()))
+                .map(step -> new Change(step.before(), step.wanted()))
                 .toList());
         return pushed;
     }

@@ -20,6 +20,7 @@ import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.signing.link.ValidatorAddress;
+import io.raftkms.signer.signing.threshold.ShareStatus.ShareFacts;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,7 +99,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 Optional<ChainDefinition> present = known.definition(chain.id());
                 ChainDefinition wanted = present.orElseGet(() -> definition(FileChain.of(file, chain), files, known));
                 known.plan(wanted);
-                adopted.add(adopted(wanted, present.isPresent(), file, known));
+                adopted.add(
+                        adopted(present.map(known.shares()::applyTo).orElse(wanted), present.isPresent(), file, known));
             } catch (CommandException e) {
                 refused.add(RefusedChain.of(chain.id(), e));
             }
@@ -205,19 +207,17 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
 
     /** Null for a whole key. */
     private static Integer threshold(String publicKey, KnownChains known) {
-        Set<Optional<Integer>> thresholds = known.status().answering().stream()
+        Optional<Integer> threshold = known.shares().current(publicKey).map(ShareFacts::threshold);
+        boolean anyWhole = known.status().answering().stream()
                 .map(ClusterReport.Member::facts)
                 .filter(facts ->
                         facts.keys().stream().anyMatch(key -> key.publicKey().equals(publicKey)))
-                .map(facts -> facts.shares().stream()
-                        .filter(share -> share.publicKey().equals(publicKey))
-                        .map(share -> share.threshold())
-                        .findFirst())
-                .collect(Collectors.toSet());
-        if (thresholds.size() > 1) {
-            throw staysInFile("its key is whole on one member and shared on another, or the thresholds differ");
+                .anyMatch(facts -> facts.shares().stream()
+                        .noneMatch(share -> share.publicKey().equals(publicKey)));
+        if (threshold.isPresent() && anyWhole) {
+            throw staysInFile("its key is whole on one member and shared on another");
         }
-        return thresholds.iterator().next().orElse(null);
+        return threshold.orElse(null);
     }
 
     /** A member whose file lacks the chain loses nothing. */

@@ -142,13 +142,38 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                 removed.add(chain.id());
                 continue;
             }
-            ChainDefinition next =
-                    present.map(before -> keepingRotation(before, chain)).orElse(chain);
+            ChainDefinition next = present.map(
+                            before -> keepingRotation(before, keepingThreshold(before, chain, known)))
+                    .orElse(chain);
             if (!present.equals(Optional.of(next))) {
                 pending.add(next);
             }
         }
         return new Result(dryRun(), ordered(pending, known), notInFile, removed);
+    }
+
+    /** A file may have the present threshold, or the one with which the chain was added. It changes neither. */
+    private ChainDefinition keepingThreshold(ChainDefinition stored, ChainDefinition inFile, KnownChains known) {
+        if (stored.threshold() == null
+                || inFile.threshold() == null
+                || !stored.publicKey().equals(inFile.publicKey())) {
+            return inFile;
+        }
+        Integer present = known.shares().applyTo(stored).threshold();
+        if (!inFile.threshold().equals(present)) {
+            String differs = "the shares of " + stored.id() + " have threshold " + present + ", and the file says "
+                    + inFile.threshold();
+            if (!inFile.threshold().equals(stored.threshold())) {
+                throw new CommandException(
+                        MessageCode.DEFINITION_REFUSED,
+                        differs,
+                        "Correct the file. To change the threshold, use `raftkms cluster shares reshare`.");
+            }
+            say("warning: " + differs + "; export the file again");
+        }
+        return new ChainDraft(inFile)
+                .key(stored.publicKey(), stored.threshold())
+                .definition();
     }
 
     /** The file does not name a pending rotation. A chain with another key is left as it is, and refused later. */

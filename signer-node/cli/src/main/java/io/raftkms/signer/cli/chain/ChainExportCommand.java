@@ -44,8 +44,13 @@ public final class ChainExportCommand extends MemberCommand<ChainExportCommand.R
             say("Not exported, because they are only in "
                     + connection.configuration().file() + ": " + String.join(", ", inFile));
         }
-        return new Result(
-                all.chains().stream().filter(chain -> !chain.removed()).toList());
+        boolean anyShares = all.chains().stream().anyMatch(chain -> chain.threshold() != null || chain.next() != null);
+        HeldShares shares =
+                new HeldShares(anyShares ? connection.members(List.of()).members() : List.of());
+        return new Result(all.chains().stream()
+                .filter(chain -> !chain.removed())
+                .map(shares::applyTo)
+                .toList());
     }
 
     @Override

@@ -113,6 +113,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             KeyPush.Result keys,
             String undo) {}
 
+    private HeldShares shares;
+
     ChainRotateCommand(Environment environment) {
         super(environment);
     }
@@ -130,7 +132,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
     protected Result run(ChainClient cluster) {
         MemberConnection connection = cluster.connection();
         connection.awaitLeader();
-        new KnownChains(cluster, List.of(id)).requireNotInFiles(id, this::commandLine);
+        KnownChains known = new KnownChains(cluster, List.of(id));
+        known.requireNotInFiles(id, this::commandLine);
+        shares = known.shares();
         ChainDefinition chain = cluster.inUse(id);
         if (cancel) {
             return cancel(cluster, chain);
@@ -148,8 +152,9 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         if (!key.isGiven()) {
             requireSigning(chain, ledger, checks);
         }
-        try (GivenKey next =
-                key.isGiven() ? key.read(environment, form(chain.threshold())) : generate(connection, chain)) {
+        try (GivenKey next = key.isGiven()
+                ? key.read(environment, form(shares.applyTo(chain).threshold()))
+                : generate(connection, chain)) {
             if (next.publicKey().equals(chain.key().publicKey())) {
                 throw new CommandException(MessageCode.ROTATION_REFUSED, id + " already has this key");
             }
@@ -184,7 +189,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         ChainDefinition after = chain.rotated().orElseThrow();
         RotationChecks checks = new RotationChecks(cluster.connection(), chain);
         requireSigning(chain, ledger, checks);
-        Integer threshold = after.threshold();
+        Integer threshold = shares.applyTo(after).threshold();
         try (GivenKey next = key.isGiven()
                 ? key.read(environment, form(threshold))
                 : backup.pendingKey(environment, after.key())
@@ -237,7 +242,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                     .require("not sent", "Type \"not sent\" to cancel the rotation: ", "\"not sent\"");
         }
         cluster.define(chain, wanted);
-        NextKey next = chain.next();
+        NextKey next = shares.applyTo(chain).next();
         String undo = commandLine("chain rotate " + id + " --public-key " + next.publicKey()
                 + (next.threshold() == null ? " --whole" : " --threshold " + next.threshold()) + " --never-signed");
         return result(CANCELLED, chain.rotated().orElseThrow(), null, undo);
@@ -255,7 +260,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     private GivenKey generate(MemberConnection connection, ChainDefinition chain) {
         ConsensusPublicKey present = chain.key().publicKey();
-        Integer threshold = form(chain.threshold());
+        Integer threshold = form(shares.applyTo(chain).threshold());
         if (threshold != null && present.type() != KeyType.ED25519) {
             throw usage("--threshold needs an Ed25519 key, and " + id + " has a " + present.type() + " key");
         }
@@ -341,7 +346,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 next.hex(),
                 ConsensusAddress.of(next).hex(),
                 json,
-                after.threshold(),
+                shares.applyTo(after).threshold(),
                 pending && !dryRun()
                         ? "DAEMON tx staking rotate-cons-pub-key '" + json + "' --from OPERATOR --chain-id " + id
                         : null,

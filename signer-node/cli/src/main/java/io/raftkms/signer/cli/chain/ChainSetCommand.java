@@ -70,7 +70,13 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
         boolean changed = cluster.define(before, wanted);
         List<ChainText.NodeLine> added = new ArrayList<>(known.nodeLines(wanted));
         added.removeAll(known.nodeLines(before));
-        return new Result(dryRun(), changed, before, wanted, added, known.warnings(wanted));
+        return new Result(
+                dryRun(),
+                changed,
+                known.shares().applyTo(before),
+                known.shares().applyTo(wanted),
+                added,
+                known.warnings(wanted));
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.report.ChainStatus;
 import io.raftkms.signer.service.report.ClusterReport;
+import io.raftkms.signer.service.report.MemberFacts;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -30,8 +31,13 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
     @Parameters(paramLabel = "ID", description = "The chain id.")
     private String id;
 
-    /** What {@code --json} prints. */
-    public record Result(ChainView chain, List<ChainText.NodeLine> nodes, List<String> warnings) {}
+    /**
+     * What {@code --json} prints.
+     *
+     * @param thresholds for each threshold key of the chain, its threshold and whether the members have verified it
+     */
+    public record Result(
+            ChainView chain, List<ChainText.NodeLine> nodes, List<String> warnings, List<String> thresholds) {}
 
     ChainShowCommand(Environment environment) {
         super(environment);
@@ -52,9 +58,16 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
                                         id, all.stream().map(ChainView::chainId).toList()),
                         "To see the chains, run: " + commandLine("chain list")));
         ChainDefinition definition = chain.definition();
+        List<String> thresholds = known.keys(id).values().stream()
+                .flatMap(List::stream)
+                .map(MemberFacts.Key::publicKey)
+                .distinct()
+                .filter(key -> definition == null || key.equals(definition.publicKey()))
+                .flatMap(key -> known.shares().verdict(key).stream())
+                .toList();
         return definition == null || definition.removed()
-                ? new Result(chain, List.of(), List.of())
-                : new Result(chain, known.nodeLines(definition), known.warnings(definition));
+                ? new Result(chain, List.of(), List.of(), thresholds)
+                : new Result(chain, known.nodeLines(definition), known.warnings(definition), thresholds);
     }
 
     @Override
@@ -73,6 +86,7 @@ public final class ChainShowCommand extends MemberCommand<ChainShowCommand.Resul
             addRow(table, "rotates to", chain.status().nextKey());
         }
         addRow(table, "key on", String.join(", ", chain.withKey()));
+        result.thresholds().forEach(verdict -> addRow(table, "threshold", verdict));
         addRow(table, "unusable on", String.join(", ", chain.unusable()));
         addRow(table, "no key on", String.join(", ", chain.withoutKey()));
         addRow(table, "unreachable", String.join(", ", chain.unreachable()));

@@ -167,7 +167,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                 // A relay with its own list of chains needs no node in the definition.
                 say("warning: the definition of " + id + " names no validator node; add one with `raftkms chain set`");
             }
-            KeyHolders.require(connection, defined, this::say);
+            KeyHolders.requireVerified(connection, defined, this::say);
         }
         LedgerReport.Mark mark;
         if (!stateFiles.isEmpty()) {

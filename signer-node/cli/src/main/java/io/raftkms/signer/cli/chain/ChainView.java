@@ -51,7 +51,8 @@ public record ChainView(
     }
 
     private static ChainView of(KnownChains known, String id, ChainStatus line) {
-        ChainDefinition chain = known.definition(id).orElse(null);
+        ChainDefinition chain =
+                known.definition(id).map(known.shares()::applyTo).orElse(null);
         String definedIn = chain == null ? "file" : "cluster";
         if (chain != null && chain.removed()) {
             return new ChainView(id, definedIn, REMOVED, chain, null, List.of(), List.of(), List.of(), List.of());

@@ -12,6 +12,7 @@ import io.raftkms.protocol.files.ImportedKey;
 import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.cli.keys.HorcruxConfiguration;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.Passphrases;
 import io.raftkms.signer.signing.keys.SecretFile;
@@ -89,12 +90,20 @@ public final class GivenKey implements AutoCloseable {
     /**
      * Reads a key in any form, a share file, or a shard of Horcrux. It asks for the passphrase of an encrypted file.
      *
-     * @param threshold null unless a whole key is to be split, or the file is a shard
+     * @param threshold null unless a whole key is to be split, or the file is a shard without its config.yaml
      */
     public static GivenKey ofFile(Path file, Integer threshold) {
         try {
             Content content = SecretFile.ofThisProcess()
-                    .readUnchecked(file, FileKind.CONSENSUS_KEY, bytes -> parse(bytes, threshold));
+                    .readUnchecked(
+                            file,
+                            FileKind.CONSENSUS_KEY,
+                            bytes -> parse(
+                                    bytes,
+                                    HorcruxShardFile.isShard(bytes)
+                                            ? HorcruxConfiguration.thresholdOf(file, Optional.ofNullable(threshold))
+                                                    .orElse(null)
+                                            : threshold));
             return open(file, content, threshold, false);
         } catch (KeyFaultException e) {
             throw new CommandException(List.of(e.failure()));
@@ -120,8 +129,7 @@ public final class GivenKey implements AutoCloseable {
         }
         if (HorcruxShardFile.isShard(bytes)) {
             if (threshold == null) {
-                throw new CommandException(
-                        MessageCode.USAGE, "the key is a shard of Horcrux: give --threshold, as in its config.yaml");
+                throw new CommandException(MessageCode.USAGE, "the key" + HorcruxConfiguration.NO_THRESHOLD);
             }
             return new Content(null, null, null, HorcruxShardFile.parse(bytes, threshold));
         }

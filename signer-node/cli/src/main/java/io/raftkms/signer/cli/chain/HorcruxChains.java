@@ -3,68 +3,51 @@ package io.raftkms.signer.cli.chain;
 import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.keys.HorcruxConfiguration;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The chains in the home of a Horcrux cosigner, for {@code chain add --from}: one for each key file. Horcrux 3 does not record
  * which node is on which chain, so the nodes are taken only from a home with one chain. A home of Horcrux 2 has one chain.
- *
- * <p>Of config.yaml, only a few plain values are needed. They are read line by line, in the form in which Horcrux writes them.
  */
 final class HorcruxChains {
-    static final String CONFIGURATION = "config.yaml";
 
     private static final String SHARD = "_shard.json";
     private static final String WHOLE_KEY = "_priv_validator_key.json";
-    private static final int MAX_BYTES = 1 << 20;
 
     private final Path home;
-    private final Path file;
-    private final String yaml;
+    private final HorcruxConfiguration yaml;
 
     HorcruxChains(Path home) {
         this.home = home;
-        this.file = home.resolve(CONFIGURATION);
-        if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new CommandException(MessageCode.FILE_UNREADABLE, file + " is not a regular file");
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            this.yaml = text(in.readNBytes(MAX_BYTES));
-        } catch (IOException e) {
-            throw Text.notRead(file, e);
-        }
+        this.yaml = new HorcruxConfiguration(home);
     }
 
     /** @param split splits the keys of a Horcrux in single-signer mode; null to keep them whole */
     List<IncomingChain> chains(Integer split) {
-        boolean v2 = values("signMode").isEmpty();
-        if (v2 && values("chain-id").size() != 1) {
-            throw bad("it has neither the signMode of Horcrux 3 nor the chain-id of Horcrux 2");
-        }
-        boolean shards =
-                v2 ? !values("threshold").isEmpty() : !values("signMode").contains("single");
-        Integer threshold = shards ? Integer.valueOf(threshold(v2 ? "cosigner" : "thresholdMode")) : split;
+        boolean v2 = yaml.isVersion2();
+        Optional<Integer> ofShards = yaml.threshold();
+        boolean shards = ofShards.isPresent();
+        Integer threshold = ofShards.orElse(split);
         if (split != null && !split.equals(threshold)) {
-            throw bad("its threshold is " + threshold + ", and shards cannot get another one: leave out --threshold");
+            throw yaml.bad(
+                    "its threshold is " + threshold + ", and shards cannot get another one: leave out --threshold");
         }
         if (v2) {
             Path key = path("key-file", shards ? "share.json" : "priv_validator_key.json");
-            List<String> nodes = values("priv-val-addr");
-            return List.of(chain(values("chain-id").get(0), key, threshold, nodes, notes(shards, nodes)));
+            List<String> nodes = yaml.values("priv-val-addr");
+            return List.of(chain(yaml.values("chain-id").get(0), key, threshold, nodes, notes(shards, nodes)));
         }
         String suffix = shards ? SHARD : WHOLE_KEY;
         List<Path> keys = keyFiles(suffix);
-        List<String> nodes = values("privValAddr");
+        List<String> nodes = yaml.values("privValAddr");
         List<IncomingChain> chains = new ArrayList<>();
         for (Path key : keys) {
             String name = key.getFileName().toString();
@@ -90,14 +73,14 @@ final class HorcruxChains {
     }
 
     private Path path(String key, String otherwise) {
-        return resolve(values(key).stream().findFirst().orElse(otherwise), key);
+        return resolve(yaml.values(key).stream().findFirst().orElse(otherwise), key);
     }
 
     private Path resolve(String path, String key) {
         try {
             return home.resolve(path);
         } catch (InvalidPathException e) {
-            throw bad(key + " is not a path");
+            throw yaml.bad(key + " is not a path");
         }
     }
 
@@ -106,20 +89,13 @@ final class HorcruxChains {
         if (shards) {
             notes.add("Only this member has got this shard. Run the same command on each other cosigner's host; never"
                     + " copy a shard to another host.");
+            notes.add("Keep Horcrux running until `raftkms chain show` says that the threshold is verified.");
             notes.add("After Horcrux has stopped, give take-over the state files of all cosigners with --state.");
         }
         if (!nodes.isEmpty()) {
             notes.add("This cosigner dials " + String.join(", ", nodes) + ".");
         }
         return notes;
-    }
-
-    private int threshold(String section) {
-        List<String> values = values("threshold");
-        if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
-            throw bad("it needs one line \"threshold: T\" under " + section + ", with a T of at least 2");
-        }
-        return Integer.parseInt(values.get(0));
     }
 
     private List<Path> keyFiles(String suffix) {
@@ -137,28 +113,7 @@ final class HorcruxChains {
         }
     }
 
-    /** The values of all lines {@code KEY: VALUE}, at any depth, without quotes and comments. */
-    private List<String> values(String key) {
-        Pattern line = Pattern.compile("[ \\t-]*+" + key + ":[ \\t]++(\"[^\"]*+\"|'[^']*+'|[^\\s#]++).*");
-        return yaml.lines()
-                .map(line::matcher)
-                .filter(Matcher::matches)
-                .map(found -> found.group(1).replaceAll("^[\"']|[\"']$", ""))
-                .filter(value -> !value.isEmpty() && !value.equals("null"))
-                .toList();
-    }
-
-    private CommandException bad(String why) {
-        return new CommandException(MessageCode.CONFIGURATION_BAD_VALUE, file + ": " + why);
-    }
-
     private static boolean isSocket(String node) {
         return node.startsWith("unix://");
-    }
-
-    /** YAML allows a byte order mark, and UTF-16. */
-    private static String text(byte[] bytes) {
-        boolean utf16 = bytes.length > 0 && (bytes[0] & 0xfe) == 0xfe;
-        return new String(bytes, utf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8).replace("\uFEFF", "");
     }
 }

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Checks that the members can sign with a key, before a command makes the validator depend on that. */
 final class KeyHolders {
@@ -32,15 +33,41 @@ final class KeyHolders {
      * @throws CommandException {@code TAKE_OVER_REFUSED} if a member that answers cannot use the key, or no link could work
      */
     static void require(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
+        require(connection, chain, shares -> Optional.empty(), say);
+    }
+
+    /** As {@link #require}; also refuses a threshold that the members' public shares do not confirm. */
+    static void requireVerified(MemberConnection connection, ChainDefinition chain, Consumer<String> say) {
+        require(connection, chain, shares -> shares.doubt(chain.publicKey()), say);
+    }
+
+    private static void require(
+            MemberConnection connection,
+            ChainDefinition chain,
+            Function<HeldShares, Optional<String>> doubt,
+            Consumer<String> say) {
         KeyId key = chain.key();
-        int needed = Objects.requireNonNullElse(chain.threshold(), 1);
+
         long deadline = System.nanoTime() + PATIENCE.toNanos();
         List<ClusterReport.Member> members = withKeys(connection, key);
-        while (!lacking(members, key).isEmpty() && System.nanoTime() - deadline < 0) {
+        while ((!lacking(members, key).isEmpty()
+                        || doubt.apply(new HeldShares(members)).isPresent())
+                && System.nanoTime() - deadline < 0) {
             TakeOverProgress.pause();
             members = withKeys(connection, key);
         }
         List<String> lacking = lacking(members, key);
+        HeldShares shares = new HeldShares(members);
+        // While a member has no share yet, that is the more likely cause.
+        if (lacking.isEmpty() || members.stream().allMatch(member -> hasShare(member, key))) {
+            doubt.apply(shares).ifPresent(why -> {
+                throw new CommandException(
+                        MessageCode.TAKE_OVER_REFUSED,
+                        "the threshold of " + chain.id() + " is not verified: " + why,
+                        "Keep the old signer running. `raftkms cluster status` and docs/horcrux.md show how to correct the threshold.");
+            });
+        }
+        int needed = Objects.requireNonNullElse(shares.applyTo(chain).threshold(), 1);
         if (!lacking.isEmpty()) {
             requireNewEnough(members, chain);
             throw new CommandException(
@@ -63,6 +90,14 @@ final class KeyHolders {
         }
         silent.forEach(name -> say.accept("warning: member " + name + " does not answer, and may lack the key"));
         requireLinks(members, key.chainId(), say);
+        shares.verdict(chain.publicKey()).ifPresent(verdict -> say.accept("threshold " + verdict));
+    }
+
+    private static boolean hasShare(ClusterReport.Member member, KeyId key) {
+        return member.facts() != null
+                && member.facts().shares().stream()
+                        .anyMatch(share -> share.index() > 0
+                                && share.publicKey().equals(key.publicKey().hex()));
     }
 
     /** An older member rejects a definition with a network that it does not know, so a push would not help it. */

@@ -54,6 +54,7 @@ final class KnownChains {
     private final Configuration file;
     private final DefinitionsReport definitions;
     private final MembersReport status;
+    private final HeldShares shares;
     private final Map<String, ChainDefinition> planned = new TreeMap<>();
     /** The chain of each node that a file names, as far as the status and this member's file show them. */
     private final Map<String, String> nodesInFiles = new HashMap<>();
@@ -78,6 +79,7 @@ final class KnownChains {
         this.file = cluster.connection().configuration();
         this.definitions = definitions;
         this.status = status;
+        this.shares = new HeldShares(status.members());
         definitions.chains().forEach(chain -> planned.put(chain.id(), chain));
         file.validators()
                 .forEach(node -> addDirect(node.chainId(), node.address().toString()));
@@ -91,6 +93,10 @@ final class KnownChains {
 
     MembersReport status() {
         return status;
+    }
+
+    HeldShares shares() {
+        return shares;
     }
 
     /** Whether all members run on one host, so that a loopback address means the same for each. */

@@ -84,6 +84,16 @@ final class PushPlan implements AutoCloseable {
                         throw new CommandException(MessageCode.KEY_NOT_STORED, why + ". Nothing was sent");
                     });
         }
+        KeyHoldersReport.thresholdOf(reachable(), address)
+                .filter(present -> !present.equals(key.threshold()))
+                .ifPresent(present -> {
+                    throw new CommandException(
+                            MessageCode.KEY_NOT_STORED,
+                            "the members have key " + address + " " + form(present) + ", so it cannot also be used "
+                                    + form(key.threshold()) + ". Nothing was sent",
+                            "To use their shares, give --public-key and --threshold " + present
+                                    + ". If they were imported with a wrong threshold, see docs/horcrux.md.");
+                });
         if (key.wasTyped() && lacking(address).size() == reachable().size()) {
             throw new CommandException(
                     MessageCode.KEY_NOT_STORED,
@@ -241,7 +251,7 @@ final class PushPlan implements AutoCloseable {
             return Optional.of(
                     holder.name() + " cannot open its file of key " + held.address() + ": " + held.problem());
         }
-        return Objects.equals(held.threshold(), threshold)
+        return (held.threshold() == null) == (threshold == null)
                 ? Optional.empty()
                 : Optional.of(holder.name() + " has key " + held.address() + " " + form(held.threshold()) + " in "
                         + held.place() + ", so it cannot also be used " + form(threshold));

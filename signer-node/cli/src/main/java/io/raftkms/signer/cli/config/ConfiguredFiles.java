@@ -17,7 +17,6 @@ import io.raftkms.protocol.files.SecretSeed;
 import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.NoiseIdentities;
-import io.raftkms.signer.cli.init.ThresholdOptions.Quorum;
 import io.raftkms.signer.config.ClusterSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeySettings;
@@ -28,8 +27,10 @@ import io.raftkms.signer.config.ValidatorSettings;
 import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.devices.StrayKeyFile;
+import io.raftkms.signer.service.keys.SecondShareFile;
 import io.raftkms.signer.service.member.ReusedKey;
 import io.raftkms.signer.service.origin.SignedHeights;
+import io.raftkms.signer.service.report.Quorum;
 import io.raftkms.signer.signing.keys.ConsensusKey;
 import io.raftkms.signer.signing.keys.IdentityKeyFile;
 import io.raftkms.signer.signing.keys.KeyCondition;
@@ -96,6 +97,7 @@ public final class ConfiguredFiles {
     public Findings check() {
         configuration.keys().forEach(this::readConsensusKey);
         refuseWholeKeysBesideShares();
+        SecondShareFile.in(configuration, secrets).forEach(second -> faults.add(second.failure()));
         if (faults.isEmpty() && !locked) {
             chooseKeys();
         }
@@ -157,7 +159,7 @@ public final class ConfiguredFiles {
                         e.fault(),
                         "this member's share of the key of " + chainsOf(share.chainIds()) + ", " + share.path()
                                 + ", does not exist",
-                        "raftkms softsign import --threshold T SHARE " + Text.shellWord(share.path())
+                        "raftkms softsign import SHARE " + Text.shellWord(share.path())
                                 + ", with this member's own share or shard of Horcrux. If that is lost: raftkms softsign"
                                 + " empty-share, then raftkms cluster shares repair"));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
@@ -195,9 +197,9 @@ public final class ConfiguredFiles {
                     .orElse("NAME");
             warnings.add(new Warning(
                     settings.path() + " has no share yet, so this member cannot help to sign",
-                    "on " + file.threshold() + " other members: raftkms cluster shares repair " + self
-                            + ". If this host has a shard of Horcrux: raftkms softsign import --threshold "
-                            + file.threshold() + " SHARD " + Text.shellWord(settings.path())));
+                    "on as many other members as the threshold: raftkms cluster shares repair " + self
+                            + ". If this host has a shard of Horcrux: raftkms softsign import SHARD "
+                            + Text.shellWord(settings.path())));
         }
     }
 

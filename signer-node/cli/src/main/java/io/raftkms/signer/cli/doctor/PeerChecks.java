@@ -95,7 +95,7 @@ final class PeerChecks {
                         + (slow.isEmpty()
                                 ? configuration.shareFiles().isEmpty()
                                         ? "guessed votes do not wait for it"
-                                        : "a threshold key waits for it twice"
+                                        : "a threshold key waits for it once; guess_votes saves that with 2 of 3 or 3 of 5"
                                 : "guess_votes could save that for votes on " + slow
                                         + ": see \"Votes without a round trip\" in docs/getting-started.md")));
     }

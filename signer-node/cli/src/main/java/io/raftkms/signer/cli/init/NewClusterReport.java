@@ -147,8 +147,8 @@ public record NewClusterReport(
         }
         String chain = Text.shellWord(plan.chainId());
         if (shared.isPresent() && !keyImported) {
-            out.println("To move the validator to this cluster, follow docs/threshold.md: \"Come from Horcrux\", or"
-                    + " \"Make the shares\".");
+            out.println("To move the validator to this cluster, follow docs/horcrux.md, or \"Make the shares\" in"
+                    + " docs/threshold.md.");
             return;
         }
         out.println("To move the validator to this cluster:");

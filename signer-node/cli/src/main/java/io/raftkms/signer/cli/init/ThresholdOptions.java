@@ -7,6 +7,7 @@ import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.home.ClusterPlan;
 import io.raftkms.signer.cli.keys.NewShares;
+import io.raftkms.signer.service.report.Quorum;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import java.io.PrintWriter;
 import java.security.SecureRandom;
@@ -35,25 +36,6 @@ public final class ThresholdOptions {
 
     @Mixin
     private NewShares shares;
-
-    /**
-     * How many members sign together, and how many may fail.
-     *
-     * @param holders members that have a share
-     * @param voters members with a vote, witnesses included
-     */
-    public record Quorum(int threshold, int holders, int voters) {
-        /** Whichever they are: the rest must be a majority, and have enough shares. */
-        int mayFail() {
-            return Math.min(holders - threshold, (voters - 1) / 2);
-        }
-
-        @Override
-        public String toString() {
-            return "any " + threshold + " of " + holders + " sign, " + (mayFail() == 0 ? "none" : mayFail())
-                    + " may fail";
-        }
-    }
 
     /**
      * The threshold key of a new cluster.

@@ -30,9 +30,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -230,12 +233,13 @@ final class ShareCommands {
 
     /**
      * Writes a shard of Horcrux as a share file, or copies a share file. The target must not exist, or be a file without a
-     * share for the same key and threshold, as {@code cluster init --public-key} leaves it.
+     * share for the same key, as {@code cluster init --public-key} leaves it.
      *
      * @param threshold is present for a shard
      * @return what was written
      */
-    static ShareFile importShare(Path in, Path out, Optional<Integer> threshold, NewShares options, SecureRandom random)
+    static ShareFile importShare(
+            Path in, Path out, Optional<Integer> threshold, NewShares options, KeyOutput output, SecureRandom random)
             throws KeyFaultException {
         ShareFile file;
         if (Content.of(in) == Content.SHARD) {
@@ -247,7 +251,7 @@ final class ShareCommands {
                 throw new KeyFaultException(
                         MessageCode.FILE_NOT_WRITTEN,
                         in + " has the threshold " + file.threshold() + ", not " + threshold.get(),
-                        "Only a new split changes the threshold.");
+                        "Leave out --threshold: a share file contains its threshold.");
             }
             if (options.encrypted()) {
                 file = options.file(
@@ -258,21 +262,25 @@ final class ShareCommands {
             }
         }
         if (Content.of(out) == Content.SHARE && shareFile(out).index() == 0) {
-            fill(out, file, in);
+            fill(out, file, in, output);
         } else {
             ShareKeyFile.create(SecretFile.ofThisProcess(), out, file);
         }
         return file;
     }
 
-    private static void fill(Path out, ShareFile file, Path in) throws KeyFaultException {
+    private static void fill(Path out, ShareFile file, Path in, KeyOutput output) throws KeyFaultException {
         ShareFile empty = shareFile(out);
-        if (!empty.publicKey().equals(file.publicKey()) || empty.threshold() != file.threshold()) {
+        boolean differs = empty.threshold() != file.threshold();
+        // The number in the empty file was typed too, so it counts only against another typed number.
+        boolean typed = Content.of(in) == Content.SHARD
+                && HorcruxConfiguration.thresholdBeside(in).isEmpty();
+        if (!empty.publicKey().equals(file.publicKey()) || (differs && typed)) {
             throw new KeyFaultException(
                     MessageCode.FILE_EXISTS,
                     out + " waits for a share of " + described(empty) + ", but " + in + " would be one of "
                             + described(file),
-                    "Take the shard of this chain, and the threshold of Horcrux' config.yaml.");
+                    "Take the shard of this chain, with Horcrux' config.yaml beside it.");
         }
         if (empty.salt().isPresent() && file.salt().isEmpty()) {
             throw new KeyFaultException(
@@ -284,6 +292,10 @@ final class ShareCommands {
             ShareKeyFile.replace(out, file);
         } catch (IOException e) {
             throw new KeyFaultException(MessageCode.FILE_NOT_WRITTEN, out + " cannot be written: " + e.getMessage());
+        }
+        if (differs) {
+            output.warn("the threshold is " + file.threshold() + ", although " + out + " was created for threshold "
+                    + empty.threshold());
         }
     }
 
@@ -405,24 +417,31 @@ final class ShareCommands {
             return new Given(file, shares);
         }
 
-        /** Tries each generation that all files have. */
+        /** Tries each generation, with the files that have it. The generations may have different thresholds. */
         private static Combined combine(List<Given> given) {
-            int threshold = given.stream()
-                    .mapToInt(one -> one.newest().threshold())
-                    .max()
-                    .orElseThrow();
-            for (KeyShare candidate : given.get(0).shares()) {
-                List<KeyShare> same = given.stream()
-                        .flatMap(one -> one.shares().stream()
-                                .filter(share -> share.generation() == candidate.generation())
-                                .limit(1))
-                        .toList();
-                Optional<Combined> key = same.size() == given.size() ? Shares.combine(same) : Optional.empty();
+            Map<Long, Map<Integer, KeyShare>> generations = new TreeMap<>(Comparator.reverseOrder());
+            given.stream()
+                    .flatMap(one -> one.shares().stream())
+                    .forEach(share -> generations
+                            .computeIfAbsent(share.generation(), any -> new TreeMap<>())
+                            .put(share.index(), share));
+            int threshold = KeyShare.HIGHEST_INDEX;
+            for (Map<Integer, KeyShare> same : generations.values()) {
+                Optional<Combined> key = Shares.combine(List.copyOf(same.values()));
                 if (key.isPresent()) {
                     return key.get();
                 }
+                if (same.size() == given.size()) {
+                    threshold = Math.min(
+                            threshold,
+                            same.values().stream()
+                                    .mapToInt(KeyShare::threshold)
+                                    .max()
+                                    .orElseThrow());
+                }
             }
-            if (given.size() < threshold) {
+            boolean inCommon = generations.values().stream().anyMatch(same -> same.size() == given.size());
+            if (inCommon && given.size() < threshold) {
                 throw refusal("the key needs at least " + threshold + " shares, not " + given.size());
             }
             boolean oneGeneration = given.stream()

@@ -57,6 +57,7 @@ import picocli.CommandLine.Spec;
             ShareCommands.SplitCommand.class,
             ShareCommands.EmptyShareCommand.class,
             ShareCommands.CombineCommand.class,
+            SetThresholdCommand.class,
             TimingCommand.class
         })
 public final class SoftsignCommand extends CommandGroup {
@@ -195,7 +196,7 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = "--threshold",
                 paramLabel = "T",
-                description = "For a shard of Horcrux: how many shards sign together, as in its config.yaml.")
+                description = "Give the threshold of a Horcrux shard that has no config.yaml beside it.")
         private Integer threshold;
 
         @Mixin
@@ -243,18 +244,21 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         private void importShare(Content content) throws KeyFaultException {
-            require(
-                    threshold != null || content != Content.SHARD,
-                    in + " is a shard of Horcrux: give --threshold, as in its config.yaml");
+
             require(
                     algorithm == null || algorithm == KeyType.ED25519,
                     in + " is a share, and only ed25519 keys have shares");
             require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
+            Optional<Integer> known = Optional.ofNullable(threshold);
+            if (content == Content.SHARD) {
+                known = HorcruxConfiguration.thresholdOf(in, known);
+                require(known.isPresent(), in + HorcruxConfiguration.NO_THRESHOLD);
+            }
             output.print(
                     "imported " + in + " into " + out + ", for [[providers.threshold]]; shred the original once the"
                             + " cluster signs",
                     out,
-                    ShareCommands.importShare(in, out, Optional.ofNullable(threshold), shares, environment.random()));
+                    ShareCommands.importShare(in, out, known, shares, output, environment.random()));
         }
     }
 
@@ -516,11 +520,17 @@ public final class SoftsignCommand extends CommandGroup {
         }
 
         void printShard(Path file, KeyShare shard) {
+            Optional<Integer> threshold = HorcruxConfiguration.thresholdBeside(file);
+            ObjectNode object = asJson(file, shard.publicKey()).put("share", shard.index());
+            threshold.ifPresent(found -> object.put("threshold", found));
             print(
                     "",
                     shard.publicKey(),
-                    shard.index() + ", a shard of Horcrux",
-                    asJson(file, shard.publicKey()).put("share", shard.index()));
+                    shard.index() + ", a shard of Horcrux"
+                            + threshold
+                                    .map(found -> ", threshold " + found + " in its config.yaml")
+                                    .orElse(""),
+                    object);
         }
 
         private void print(String done, ConsensusPublicKey key, String share, ObjectNode object) {

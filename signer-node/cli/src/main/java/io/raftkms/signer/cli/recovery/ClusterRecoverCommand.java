@@ -561,7 +561,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 continue;
             }
             out.println("chain    " + chain.id() + ": needs the key " + chain.publicKey()
-                    + (chain.threshold() == null ? "" : " (threshold " + chain.threshold() + ")")
+                    + (chain.threshold() == null
+                            ? ""
+                            : " (threshold " + chain.threshold() + ", unless it was reshared since)")
                     + "; dials " + String.join(", ", ChainChanges.nodes(chain))
                     + (chain.rpc().isEmpty() ? "" : "; reads " + String.join(", ", chain.rpc()))
                     + (hasFloor

@@ -451,6 +451,9 @@ public final class StateCommand extends CommandGroup {
                             leftOut.stream().anyMatch(key -> key.chainId().equals(chain.id())))
                     .forEach(chain -> err().println(
                                     chain.id() + " is defined, and needs only its key " + chain.publicKey()
+                                            + (chain.threshold() == null
+                                                    ? ""
+                                                    : ". If the key was reshared, use the threshold that `softsign show` prints for a share")
                                             + ". Add --key with the key's backup to this command, then repeat state recover: raftkms chain add "
                                             + chain.id() + " -c " + Text.shellWord(configuration.file())
                                             + (chain.threshold() == null ? "" : " --threshold " + chain.threshold())));

@@ -62,6 +62,19 @@ class ThresholdHomesTest {
     }
 
     @Test
+    void secondShareFileOfAKeyIsRefusedButOneFileMayBeNamedTwice() throws Exception {
+        scene.works(SPLIT);
+        a.append("[[providers.threshold]]\npath = \"link\"\n");
+        Files.createSymbolicLink(scene.file("c/a/link"), scene.file("c/a" + SHARE));
+        scene.works(CHECK);
+
+        Files.delete(scene.file("c/a/link"));
+        scene.works("softsign import @/c/a" + SHARE + " @/c/a/link");
+
+        assertThat(scene.fails(12, CHECK)).contains("RK-1229", "link is a second share file");
+    }
+
+    @Test
     void noMoreMayFailThanLeaveAMajority() {
         assertThat(scene.works(SPLIT + " --member d=127.0.0.1:11930 --member e=127.0.0.1:11940"))
                 .contains("any 2 of 5 sign, 2 may fail");

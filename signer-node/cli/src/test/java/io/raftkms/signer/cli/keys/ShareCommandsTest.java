@@ -155,6 +155,32 @@ class ShareCommandsTest {
                 .hasSize(64);
     }
 
+    @ParameterizedTest
+    @CsvSource({"signMode: threshold, thresholdMode", "chain-id: horcrux-1, cosigner"})
+    void shardGetsTheThresholdOfTheConfigurationBesideIt(String version, String section) throws Exception {
+        Home.write(scene.file("cosigner_1/config.yaml"), version + "\n" + section + ":\n  threshold: 2\n");
+        scene.works("softsign empty-share --threshold 3 --public-key " + ShareScene.HORCRUX_KEY + " @/own");
+
+        assertThat(scene.works("softsign show " + shard(1))).contains("threshold 2 in its config.yaml");
+        assertThat(scene.fails(12, "softsign import --threshold 3 " + shard(1) + " @/own"))
+                .contains("RK-1226", "has the threshold 2, not 3");
+        assertThat(scene.run("softsign import " + shard(1) + " @/own").err()).contains("was created for threshold 3");
+        assertThat(scene.works("softsign show @/own")).contains("1, threshold 2");
+    }
+
+    @Test
+    void onlyTheThresholdOfAnImportedShardIsCorrected() throws Exception {
+        Home.write(scene.file("cosigner_1/config.yaml"), "alerts:\n  threshold: 5\n");
+        scene.works("softsign import --threshold 3 --passphrase-file @/pass " + shard(1) + " @/own");
+
+        scene.works("softsign set-threshold --threshold 2 --passphrase-file @/pass @/own");
+
+        assertThat(scene.works("softsign show @/own")).contains("1, threshold 2, encrypted");
+        scene.works("softsign combine -f expanded --passphrase-file @/pass --out @/again @/own " + shard(2));
+        assertThat(scene.fails(12, "softsign set-threshold --threshold 3 @/s/share-1.json"))
+                .contains("its threshold 2 is correct");
+    }
+
     @Test
     void shardsGiveNoOrdinaryKeyFile() {
         assertThat(scene.fails(12, "softsign combine --out @/again " + shard(1) + " " + shard(2)))

@@ -1,5 +1,7 @@
 package io.raftkms.signer.service.api;
 
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +46,18 @@ public record KeyHoldersReport(String self, List<Holder> holders, List<Chain> ch
      * @param next whether this is the key of the chain's pending rotation, for which the chain is listed a second time
      */
     public record Chain(String id, String address, Integer threshold, boolean next) {}
+
+    /** The threshold of most members' shares of a key, since a member can miss a resharing. Empty if none has a share. */
+    public static Optional<Integer> thresholdOf(List<Holder> holders, String keyAddress) {
+        List<Integer> all = holders.stream()
+                .flatMap(holder -> holder.holding(keyAddress).stream())
+                .filter(held -> held.index() > 0 && held.threshold() != null)
+                .map(KeyHolding::threshold)
+                .toList();
+        return all.stream()
+                .max(Comparator.comparing((Integer one) -> Collections.frequency(all, one))
+                        .thenComparing(Comparator.naturalOrder()));
+    }
 
     public Holder asked() {
         return holders.stream().filter(one -> one.id().equals(self)).findFirst().orElseThrow();

@@ -27,7 +27,6 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -45,7 +44,8 @@ import org.slf4j.LoggerFactory;
  *   <li>any, on a witness or a listener,
  *   <li>a secret that does not belong to its public key,
  *   <li>a whole key beside a share, a share beside the whole key, and a second share,
- *   <li>a form that a defined chain does not use for this key.
+ *   <li>a whole key where a defined chain uses shares, and the reverse. The threshold may differ from the definition,
+ *       which a resharing does not change.
  * </ul>
  */
 public final class KeyReceiver {
@@ -90,6 +90,11 @@ public final class KeyReceiver {
     public CompletableFuture<TakenKeys> take(MemberId caller, GivenKeys given) {
         return CompletableFuture.supplyAsync(() -> new TakenKeys(store(caller, given.gifts())), blocking)
                 .whenComplete((taken, failure) -> given.gifts().forEach(KeyGift::wipe));
+    }
+
+    /** The threshold of this member's share of a key; empty if it has none. Reads from the disk. */
+    Optional<Integer> thresholdOf(ConsensusPublicKey key) {
+        return holding(key, opened()).filter(held -> held.index() > 0).map(KeyHolding::threshold);
     }
 
     private HeldKeys held(AskedKeys asked) {
@@ -155,11 +160,10 @@ public final class KeyReceiver {
                 .filter(chain -> chain.publicKey().equals(gift.publicKey()))
                 .toList();
         for (ChainDefinition chain : using) {
-            if (!Objects.equals(chain.threshold(), gift.threshold())) {
+            if ((chain.threshold() == null) != (gift.threshold() == null)) {
                 throw refusal(
                         gift,
-                        "chain " + chain.id() + " uses it "
-                                + (chain.threshold() == null ? "whole" : "with threshold " + chain.threshold()));
+                        "chain " + chain.id() + " uses it " + (chain.threshold() == null ? "whole" : "in shares"));
             }
         }
         if (gift.secret() == null && using.isEmpty()) {
@@ -173,7 +177,7 @@ public final class KeyReceiver {
                 && gift.secret() != null
                 && gift.threshold() != null
                 && Files.exists(store.shareFile(gift.key()))
-                && present.filter(held -> held.index() == 0 && gift.threshold().equals(held.threshold()))
+                && present.filter(held -> held.index() == 0 && held.threshold() != null)
                         .isPresent();
     }
 
@@ -185,10 +189,12 @@ public final class KeyReceiver {
         if (held.problem() != null) {
             throw refusal(gift, held.problem());
         }
-        boolean same = Objects.equals(held.threshold(), gift.threshold())
+        boolean same = (held.threshold() == null) == (gift.threshold() == null)
                 && (gift.threshold() == null
                         || gift.secret() == null
-                        || (held.index() == gift.index() && held.publicShares().contains(hex(share(gift)))));
+                        || (gift.threshold().equals(held.threshold())
+                                && held.index() == gift.index()
+                                && held.publicShares().contains(hex(share(gift)))));
         if (!same) {
             throw refusal(
                     gift,

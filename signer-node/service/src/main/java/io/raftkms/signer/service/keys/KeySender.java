@@ -11,6 +11,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.api.KeyGift;
 import io.raftkms.signer.service.api.KeyHoldersReport;
 import io.raftkms.signer.service.api.KeyHoldersReport.Holder;
@@ -117,7 +118,10 @@ public final class KeySender {
                                 .map(chain -> new KeyHoldersReport.Chain(
                                         chain.id(),
                                         address(chain),
-                                        chain.threshold(),
+                                        chain.threshold() == null
+                                                ? null
+                                                : KeyHoldersReport.thresholdOf(holders, address(chain))
+                                                        .orElse(chain.threshold()),
                                         !chain.equals(defined.get(chain.id()))))
                                 .toList(),
                         member.ledger().keys().stream()
@@ -192,7 +196,7 @@ public final class KeySender {
                 List<KeyGift> gifts = new ArrayList<>(delivery.gifts());
                 for (String address : delivery.defined()) {
                     try {
-                        gifts.add(secrets.giftFor(defined.get(address)));
+                        gifts.add(secrets.giftFor(withOwnThreshold(defined.get(address))));
                     } catch (KeyFaultException e) {
                         problems.add(member.self().name() + " cannot send the key of "
                                 + defined.get(address).id() + ": " + e.getMessage());
@@ -206,6 +210,17 @@ public final class KeySender {
             refusals.forEach(problems::addAll);
             return new KeyPushReport(List.copyOf(problems));
         });
+    }
+
+    /** A resharing changes the threshold in the share files, not in the definition. */
+    private ChainDefinition withOwnThreshold(ChainDefinition chain) {
+        return chain.threshold() == null
+                ? chain
+                : new ChainDraft(chain)
+                        .key(
+                                chain.publicKey(),
+                                own.thresholdOf(chain.key().publicKey()).orElse(chain.threshold()))
+                        .definition();
     }
 
     private CompletableFuture<List<String>> deliver(Delivery delivery, List<KeyGift> gifts) {

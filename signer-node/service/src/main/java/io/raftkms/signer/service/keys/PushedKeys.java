@@ -118,7 +118,11 @@ public final class PushedKeys {
     }
 
     Path shareFile(ConsensusPublicKey key) {
-        return file(configuration.get(), key, SHARE);
+        return shareFile(configuration.get(), key);
+    }
+
+    static Path shareFile(Configuration configuration, ConsensusPublicKey key) {
+        return file(configuration, key, SHARE);
     }
 
     /** Opens a pushed key, which the caller destroys. */

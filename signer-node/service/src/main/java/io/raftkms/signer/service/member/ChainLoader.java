@@ -19,6 +19,7 @@ import io.raftkms.signer.devices.KeyStores;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.keys.PushedKeys;
+import io.raftkms.signer.service.keys.SecondShareFile;
 import io.raftkms.signer.service.member.LoadedChains.DefinedKey;
 import io.raftkms.signer.service.member.LoadedChains.OfFile;
 import io.raftkms.signer.service.report.DefinedChain;
@@ -129,11 +130,14 @@ final class ChainLoader {
                     .filter(node -> !defined.contains(node.chainId())
                             && !ring.keysOf(node.chainId()).isEmpty())
                     .toList();
+            List<SecondShareFile> secondShares = SecondShareFile.in(used, secrets);
+            secondShares.forEach(second -> LOG.warn("{}", second.warning()));
             return new OfFile(
                     used,
                     ring,
                     LinkPlan.of(used.withChains(used.chains(), own), ring),
                     ReusedKey.in(used, secrets, stores.files()),
+                    secondShares,
                     new LinkIdentities(secrets, used.home(), identityInMemory, random));
         } catch (KeyFaultException | RuntimeException failed) {
             ring.close();

@@ -6,6 +6,7 @@ import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.devices.KeyRing;
 import io.raftkms.signer.service.api.ChainDefinition;
+import io.raftkms.signer.service.keys.SecondShareFile;
 import io.raftkms.signer.service.report.DefinedChain;
 import io.raftkms.signer.signing.keys.KeyCondition;
 import io.raftkms.signer.signing.keys.VerifiedKey;
@@ -56,6 +57,7 @@ record LoadedChains(
             KeyRing ring,
             LinkPlan plan,
             List<ReusedKey> reused,
+            List<SecondShareFile> secondShares,
             LinkIdentities identities) {}
 
     /**

@@ -170,6 +170,7 @@ public final class MemberKeys implements OwnKeys, ChainOptions, AutoCloseable {
         LoadedChains now = current;
         List<String> all = new ArrayList<>();
         now.file().ring().unopened().forEach(fault -> all.add(ChainLoader.sentence(fault)));
+        now.file().secondShares().forEach(second -> all.add(second.warning()));
         now.byId().forEach((id, key) -> KeyWatch.trouble(id, key, Duration.ZERO).ifPresent(all::add));
         now.nextKeys()
                 .forEach((chainId, next) -> next.fault()

@@ -129,6 +129,9 @@ final class MemberReload {
             keys.prepare(loaded);
             refuseNewlyFailing(loaded, faults, changed);
             refuseNewlyReused(loaded.file().reused(), faults);
+            loaded.file().secondShares().stream()
+                    .filter(second -> !keys.current().file().secondShares().contains(second))
+                    .forEach(second -> faults.add(second.failure()));
             return Optional.of(loaded);
         } catch (KeyFaultException e) {
             faults.add(e.failure());

@@ -80,7 +80,7 @@ class KeyReceiverTest {
         assertThat(give(configuration, false, OTHER, KeyGift.whole(key)))
                 .singleElement()
                 .asString()
-                .contains("with threshold 2");
+                .contains("in shares");
         assertThat(PushedKeys.directory(configuration)).doesNotExist();
     }
 
