@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -19,9 +20,11 @@ import java.util.Map;
  * <p>All methods throw {@link IllegalArgumentException} for input that is not valid, without quoting it.
  *
  * @param commitments the base point times each coefficient; the first is the dealer's public share
+ * @param proof a signature of context and commitments by the dealer's share. Anybody can forge commitments that match a
+ *     single part, so the commitments alone do not show who has dealt
  * @param parts by the receiver's index, each encrypted to its {@link ReceivingKey}
  */
-public record Dealing(List<ByteString> commitments, Map<Integer, ByteString> parts) {
+public record Dealing(List<ByteString> commitments, ByteString proof, Map<Integer, ByteString> parts) {
 
     public Dealing {
         commitments = List.copyOf(commitments);
@@ -47,10 +50,17 @@ public record Dealing(List<ByteString> commitments, Map<Integer, ByteString> par
             parts.put(index, ReceivingKey.encrypt(receivers.get(index), context, part, random));
             Arrays.fill(part, (byte) 0);
         }
-        return new Dealing(
-                polynomials.get(0).stream()
-                        .map(one -> Point.baseTimes(one).encode())
-                        .toList(),
-                parts);
+        List<ByteString> commitments = polynomials.get(0).stream()
+                .map(one -> Point.baseTimes(one).encode())
+                .toList();
+        return new Dealing(commitments, PossessionProof.of(own, statement(context, commitments)), parts);
+    }
+
+    /** No member's id begins like this, so the proof that a member publishes is never that of a dealing. */
+    static String statement(ByteString context, List<ByteString> commitments) {
+        byte[] hash = Frost.sha512(
+                Frost.sha512(context.toByteArray()),
+                ByteString.copyFrom(commitments).toByteArray());
+        return "dealing " + HexFormat.of().formatHex(hash);
     }
 }

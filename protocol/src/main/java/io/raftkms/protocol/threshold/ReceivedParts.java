@@ -43,6 +43,9 @@ public final class ReceivedParts {
         if (committed.size() != threshold || committed.indexOf(publicShare) != 0) {
             throw new IllegalArgumentException("the commitments are for another share or another threshold");
         }
+        if (!PossessionProof.verifies(dealing.proof(), publicShare, Dealing.statement(context, committed))) {
+            throw new IllegalArgumentException("the dealer's share has not signed this plan and these commitments");
+        }
         byte[] plain = key.decrypt(context, dealing.parts().getOrDefault(index, ByteString.EMPTY));
         List<Scalar> part = KeyShare.decode(plain);
         Arrays.fill(plain, (byte) 0);
@@ -70,8 +73,7 @@ public final class ReceivedParts {
     public KeyShare share(ConsensusPublicKey publicKey, long generation) {
         Map<Integer, ByteString> publicShares = new TreeMap<>();
         commitments.forEach((dealer, committed) -> publicShares.put(dealer, committed.get(0)));
-        // One dealer alone could forge commitments that match a single part.
-        if (parts.size() < 2 || !Shares.fit(publicKey, parts.size(), publicShares)) {
+        if (!Shares.fit(publicKey, parts.size(), publicShares)) {
             throw new IllegalArgumentException("the shares of the dealers do not give the key");
         }
         return new KeyShare(publicKey, threshold, index, generation, Shares.atZero(parts));

@@ -125,10 +125,10 @@ class SharesTest {
         for (Dealing wrong : List.of(
                 deal(old.get(1), 2, receivers),
                 deal(old.get(0), 3, receivers),
-                new Dealing(right.commitments(), again.parts()),
-                new Dealing(List.of(publicShare, Frost.IDENTITY), right.parts()),
-                new Dealing(right.commitments(), Map.of(1, Frost.IDENTITY)),
-                new Dealing(right.commitments(), Map.of()))) {
+                new Dealing(right.commitments(), right.proof(), again.parts()),
+                new Dealing(again.commitments(), right.proof(), again.parts()),
+                new Dealing(right.commitments(), right.proof(), Map.of(1, Frost.IDENTITY)),
+                new Dealing(right.commitments(), right.proof(), Map.of()))) {
             assertThatIllegalArgumentException().isThrownBy(() -> parts.add(1, publicShare, wrong));
         }
         parts.add(1, publicShare, right);

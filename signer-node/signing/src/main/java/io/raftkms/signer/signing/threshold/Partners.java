@@ -5,15 +5,12 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.threshold.KeyShare;
-import io.raftkms.protocol.threshold.Shares;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -219,52 +216,8 @@ final class Partners {
         return known.getValue();
     }
 
-    /** The members whose shares fit this one; none if too few do, since only enough shares show that they fit. */
     static Circle circle(KeyShare own, Map<MemberId, Holding> holdings) {
-        Map<MemberId, Holding> candidates = new LinkedHashMap<>(holdings);
-        candidates
-                .values()
-                .removeIf(
-                        one -> one.getOlderThresholdsOrDefault(own.generation(), one.getThreshold()) != own.threshold()
-                                || !one.containsPublicShares(own.generation()));
-        Circle all = new Circle(own, candidates);
-        List<MemberId> base = new ArrayList<>();
-        if (!findFitting(all, List.copyOf(candidates.keySet()), base)) {
-            return new Circle(own, Map.of());
-        }
-        Map<MemberId, Holding> fitting = new LinkedHashMap<>(candidates);
-        fitting.keySet().removeIf(other -> !base.contains(other) && !fit(all, with(base, other)));
-        return new Circle(own, Collections.unmodifiableMap(fitting));
-    }
-
-    private static List<MemberId> with(List<MemberId> members, MemberId another) {
-        return Stream.concat(members.stream(), Stream.of(another)).toList();
-    }
-
-    /** Tries every choice of the remaining members, until the chosen ones and this member give the key. */
-    private static boolean findFitting(Circle all, List<MemberId> remaining, List<MemberId> chosen) {
-        if (chosen.size() == all.own.threshold() - 1) {
-            return fit(all, chosen);
-        }
-        for (int i = 0; i < remaining.size(); i++) {
-            chosen.add(remaining.get(i));
-            if (findFitting(all, remaining.subList(i + 1, remaining.size()), chosen)) {
-                return true;
-            }
-            chosen.remove(chosen.size() - 1);
-        }
-        return false;
-    }
-
-    private static boolean fit(Circle all, List<MemberId> chosen) {
-        Map<Integer, ByteString> publicShares = new HashMap<>(Map.of(all.own.index(), all.own.publicShare()));
-        for (MemberId other : chosen) {
-            ByteString same = publicShares.putIfAbsent(all.others.get(other).getIndex(), all.publicShare(other));
-            if (same != null && !same.equals(all.publicShare(other))) {
-                return false;
-            }
-        }
-        return Shares.fit(all.own.publicKey(), all.own.threshold(), publicShares);
+        return new Circle(own, FittingShares.with(own).among(holdings));
     }
 
     private Partner of(MemberId other) {

@@ -1,5 +1,7 @@
 package io.raftkms.signer.signing.threshold;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
@@ -7,6 +9,9 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reshare;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Terms;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -15,7 +20,30 @@ import java.util.stream.Stream;
 
 /** Reads the plan of a {@link Resharing}. */
 final class Plans {
+    private static final long ENOUGH_GENERATIONS = 1_000_000;
+
     private Plans() {}
+
+    /**
+     * Without a limit, one member could use up all numbers. This limit is the same on all members and rises by one each
+     * second, so a higher number is always free. It also leaves room if the clock is not set.
+     */
+    static long highestGeneration(Clock clock) {
+        return ENOUGH_GENERATIONS + Math.max(0, clock.instant().getEpochSecond());
+    }
+
+    /** What a dealer signs with its commitments. The plan's maps are sorted, so the bytes are the same on all members. */
+    static ByteString context(Plan plan) {
+        byte[] bytes = new byte[plan.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization();
+        try {
+            plan.writeTo(out);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return ByteString.copyFrom(bytes);
+    }
 
     /** The index of a receiver's new share; 0 if the plan has none. */
     static int index(Plan plan, MemberId receiver) {

@@ -5,6 +5,7 @@ import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.PossessionProof;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -62,13 +63,17 @@ final class ProvenHolders {
                 && signers.contains(circle.others().get(caller).getIndex());
     }
 
-    private synchronized boolean isProven(Circle circle, MemberId other) {
-        ByteString proof =
-                circle.others().get(other).getProofsOrDefault(circle.own().generation(), ByteString.EMPTY);
+    private boolean isProven(Circle circle, MemberId other) {
+        return isProven(other, circle.others().get(other), circle.own().generation());
+    }
+
+    /** Whether a member has proved to have its share of a generation. */
+    synchronized boolean isProven(MemberId other, Holding holding, long generation) {
+        ByteString proof = holding.getProofsOrDefault(generation, ByteString.EMPTY);
         return proof.size() == PossessionProof.BYTES
                 && bounded(checked)
                         .computeIfAbsent(
-                                new Claim(other, circle.publicShare(other), proof),
+                                new Claim(other, holding.getPublicSharesOrDefault(generation, ByteString.EMPTY), proof),
                                 claim -> PossessionProof.verifies(
                                         claim.proof(),
                                         claim.publicShare(),

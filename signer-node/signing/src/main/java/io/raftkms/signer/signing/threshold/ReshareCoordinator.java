@@ -277,13 +277,13 @@ final class ReshareCoordinator {
         return plan;
     }
 
-    private static long nextGeneration(ShareSurvey survey) {
+    private long nextGeneration(ShareSurvey survey) {
         long newest = survey.own().get(0).generation();
         return 1
                 + survey.others().stream()
                         .flatMap(other -> survey.answer(other).stream())
                         .flatMap(one -> one.getPublicSharesMap().keySet().stream())
-                        .filter(generation -> generation < newest + Resharing.LONGEST_STEP / 2)
+                        .filter(generation -> generation < Plans.highestGeneration(around.clock()))
                         .reduce(newest, Math::max);
     }
 

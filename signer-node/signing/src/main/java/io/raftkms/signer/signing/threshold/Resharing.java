@@ -60,9 +60,6 @@ final class Resharing {
     /** Longer than the slowest step, in which a member waits for another one that does not answer. */
     static final Duration STEP = Duration.ofSeconds(8);
 
-    /** Members can differ by the attempts that failed. A longer step could use up all numbers. */
-    static final int LONGEST_STEP = 1000;
-
     /** After this time, the coordinator of an attempt counts as lost. */
     static final Duration ATTEMPT = STEP.multipliedBy(5);
 
@@ -94,6 +91,7 @@ final class Resharing {
 
     private final ConsensusPublicKey key;
     private final Partners partners;
+    private final ProvenHolders proofs;
     private final Rosters rosters;
     private final ShareRule rule;
     private final ShareAudit audit;
@@ -107,12 +105,14 @@ final class Resharing {
     Resharing(
             ConsensusPublicKey key,
             Partners partners,
+            ProvenHolders proofs,
             Rosters rosters,
             ShareRule rule,
             ShareAudit audit,
             Surroundings around) {
         this.key = key;
         this.partners = partners;
+        this.proofs = proofs;
         this.rosters = rosters;
         this.rule = rule;
         this.audit = audit;
@@ -134,7 +134,7 @@ final class Resharing {
                         answers -> {
                             expire();
                             rosters.update(file.shares(), partners);
-                            return then.apply(new ShareSurvey(self, own, partners.others(), answers, rosters));
+                            return then.apply(new ShareSurvey(self, own, partners.others(), answers, rosters, proofs));
                         },
                         around.files());
     }
@@ -193,6 +193,8 @@ final class Resharing {
     private Reply.Builder prepare(MemberId caller, ShareKeyFile file, Plan plan, ShareSurvey survey) {
         Terms terms = plan.getTerms();
         requireWellFormed(plan);
+        ShareRefusal.unless(
+                plan.getGeneration() <= Plans.highestGeneration(around.clock()), "the generation is too high");
         boolean consented = consent.filter(one -> one.terms.equals(terms)).isPresent();
         if (plan.getPurpose() == Plan.Purpose.AUTOMATIC_REFRESH) {
             ShareRefusal.unless(!isBusy(terms), "another resharing is under way");
@@ -253,8 +255,8 @@ final class Resharing {
     }
 
     /**
-     * The shares that stay beside the new one. A file has one index, so a newcomer gives up what it has if a holder has
-     * proved to have a share with that index.
+     * The shares that stay beside the new one. A file has one index, so a newcomer gives up what it has if the dealers
+     * have signed a plan in which a holder has that index.
      */
     private List<KeyShare> olderShares(ShareKeyFile file, Plan plan) {
         List<KeyShare> own = file.shares();
@@ -264,14 +266,12 @@ final class Resharing {
                         && holderIndices(plan.getTerms()).contains(own.get(0).index()))) {
             return List.of();
         }
-        long step = plan.getGeneration() - own.get(0).generation();
         ShareRefusal.unless(
-                step > 0 && own.get(0).index() == index(plan, self),
+                plan.getGeneration() > own.get(0).generation() && own.get(0).index() == index(plan, self),
                 newcomer
                         ? "the new share cannot be stored beside its old one; stop that member, and replace "
                                 + file.path() + " with a file from raftkms softsign empty-share"
                         : "another resharing was faster");
-        ShareRefusal.unless(newcomer || step <= LONGEST_STEP, "the generation is too high");
         return own;
     }
 
@@ -284,7 +284,8 @@ final class Resharing {
             Map<Integer, ByteString> points = new HashMap<>();
             terms.getHoldersMap().values().forEach(share -> points.put(share.getIndex(), share.getPoint()));
             terms.getNewcomersMap().forEach((id, point) -> points.put(plan.getNewcomerIndicesOrThrow(id), point));
-            now.dealing = Optional.of(Dealing.of(own, terms.getThreshold(), points, plan.getId(), around.random()));
+            now.dealing =
+                    Optional.of(Dealing.of(own, terms.getThreshold(), points, Plans.context(plan), around.random()));
             report(
                     "dealt",
                     "dealt the share of generation " + own.generation() + " for "
@@ -293,6 +294,7 @@ final class Resharing {
         Dealing dealing = now.dealing.orElseThrow();
         return Reply.newBuilder()
                 .addAllCommitments(dealing.commitments())
+                .setProof(dealing.proof())
                 .setValue(dealing.parts().get(index(plan, caller)));
     }
 
@@ -305,14 +307,20 @@ final class Resharing {
                 .thenApplyAsync(
                         replies -> {
                             ReceivedParts parts = new ReceivedParts(
-                                    receivingKey, plan.getId(), plan.getTerms().getThreshold(), index);
+                                    receivingKey,
+                                    Plans.context(plan),
+                                    plan.getTerms().getThreshold(),
+                                    index);
                             replies.forEach((from, reply) -> {
                                 PublicShare dealer = call.getDealersOrThrow(from.toString());
                                 try {
                                     parts.add(
                                             dealer.getIndex(),
                                             dealer.getPoint(),
-                                            new Dealing(reply.getCommitmentsList(), Map.of(index, reply.getValue())));
+                                            new Dealing(
+                                                    reply.getCommitmentsList(),
+                                                    reply.getProof(),
+                                                    Map.of(index, reply.getValue())));
                                 } catch (IllegalArgumentException e) {
                                     throw new ShareRefusal(
                                             "dealer " + from.name() + " sent a wrong part: " + e.getMessage());

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
 
 /**
  * What the members held of one key when this member asked them itself. Every decision of a resharing rests on such a
- * survey, and never on what one member says about another. Not thread-safe.
+ * survey, and never on what one member says about another. A share fits only if its member proves to have it. Not
+ * thread-safe.
  *
  * <p>The terms that it gives are the same on every member that has got the same answers.
  */
@@ -30,6 +31,7 @@ final class ShareSurvey {
     private final List<MemberId> others;
     private final Map<MemberId, Holding> answers;
     private final Rosters rosters;
+    private final ProvenHolders proofs;
     private final Map<KeyShare, Circle> circles = new HashMap<>();
 
     /**
@@ -37,7 +39,13 @@ final class ShareSurvey {
      * @param answers of those of the others that answered
      */
     ShareSurvey(
-            MemberId self, List<KeyShare> own, List<MemberId> others, Map<MemberId, Holding> answers, Rosters rosters) {
+            MemberId self,
+            List<KeyShare> own,
+            List<MemberId> others,
+            Map<MemberId, Holding> answers,
+            Rosters rosters,
+            ProvenHolders proofs) {
+        this.proofs = proofs;
         this.self = self;
         this.own = own;
         this.others = others;
@@ -59,7 +67,13 @@ final class ShareSurvey {
     }
 
     Circle circle(KeyShare share) {
-        return circles.computeIfAbsent(share, any -> Partners.circle(share, answers));
+        return circles.computeIfAbsent(share, any -> Partners.circle(share, proven(share.generation())));
+    }
+
+    private Map<MemberId, Holding> proven(long generation) {
+        Map<MemberId, Holding> proven = new HashMap<>(answers);
+        proven.entrySet().removeIf(one -> !proofs.isProven(one.getKey(), one.getValue(), generation));
+        return proven;
     }
 
     Roster roster(KeyShare share) {
@@ -92,8 +106,8 @@ final class ShareSurvey {
                     answers.containsKey(other) || own.stream().noneMatch(share -> isMeantToHold(other, share)),
                     other.name() + " does not answer, and every member with a share is needed");
         }
-        int threshold = base().own().threshold();
         Map<MemberId, ByteString> holders = holders(everybody());
+        int threshold = base().own().threshold();
         ShareRefusal.unless(
                 holders.size() > threshold,
                 "a refresh needs more than " + threshold
@@ -129,7 +143,15 @@ final class ShareSurvey {
     private Map<MemberId, ByteString> holders(Stream<MemberId> candidates) {
         Map<MemberId, ByteString> holders = new HashMap<>();
         Set<Integer> indices = new HashSet<>();
-        candidates.forEachOrdered(one -> fittingShare(one)
+        List<MemberId> ordered = candidates.toList();
+        for (MemberId one : ordered) {
+            boolean older = answer(one)
+                    .filter(held -> held.getKind() == Holding.Kind.SHARE_FILE
+                            && held.getReceivingKey().isEmpty())
+                    .isPresent();
+            ShareRefusal.unless(!older, one.name() + " runs an older raftkms; upgrade it first");
+        }
+        ordered.forEach(one -> fittingShare(one)
                 .filter(any -> indices.add(index(one)))
                 .ifPresent(publicShare -> holders.put(one, publicShare)));
         return holders;
@@ -141,13 +163,32 @@ final class ShareSurvey {
         if (member.equals(self)) {
             return Optional.of(base.publicShare());
         }
-        return own.stream()
-                .filter(share ->
-                        share.equals(base) || (share.generation() < base.generation() && isMeantToHold(member, base)))
-                .map(this::circle)
-                .filter(circle -> circle.others().containsKey(member))
-                .map(circle -> circle.publicShare(member))
+        if (base().others().containsKey(member)) {
+            return Optional.of(base().publicShare(member));
+        }
+        Holding holding = answers.getOrDefault(member, Holding.getDefaultInstance());
+        return holding.getPublicSharesMap().keySet().stream()
+                .filter(generation -> generation < base.generation() && isMeantToHold(member, base))
+                .sorted(Comparator.reverseOrder())
+                .limit(Resharing.MOST_GENERATIONS)
+                .filter(generation -> fits(member, generation))
+                .map(holding::getPublicSharesOrThrow)
                 .findFirst();
+    }
+
+    /** A member that has joined later can judge this too, from the shares of the others. */
+    private boolean fits(MemberId member, long generation) {
+        if (own.stream()
+                .anyMatch(share -> share.generation() == generation
+                        && circle(share).others().containsKey(member))) {
+            return true;
+        }
+        Map<MemberId, Holding> proven = proven(generation);
+        Holding holding = proven.remove(member);
+        return holding != null
+                && !FittingShares.with(own.get(0).publicKey(), holding, generation)
+                        .among(proven)
+                        .isEmpty();
     }
 
     /** The index that this member has, or that another member has answered with. */
@@ -188,6 +229,5 @@ final class ShareSurvey {
                 holding.getKind() == Holding.Kind.SHARE_FILE,
                 name
                         + " has no share file for this key; if the cluster defines the chain, run raftkms chain push, otherwise give it a [[providers.threshold]] table");
-        ShareRefusal.unless(!holding.getReceivingKey().isEmpty(), name + " runs an older raftkms; upgrade it first");
     }
 }

@@ -179,8 +179,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             Partners partners = new Partners(
                     key, member, () -> holding(keys.withPublicKey(key.bytes())), this::call, around.nanoTime);
             Rosters rosters = new Rosters(data.shareHolders(), key);
-            Resharing resharing = new Resharing(key, partners, rosters, rule, audit, around);
             ProvenHolders holders = new ProvenHolders(member.self());
+            Resharing resharing = new Resharing(key, partners, holders, rosters, rule, audit, around);
             return new OfKey(
                     partners,
                     holders,

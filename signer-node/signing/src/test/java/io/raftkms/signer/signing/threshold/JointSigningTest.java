@@ -207,8 +207,7 @@ class JointSigningTest {
                         .singleElement()
                         .asString()
                         .contains("RK-1222", "shares repair b"));
-        assertThat(leader.keys.status().whyNeeded(members.get("c").id)).isPresent();
-        assertThat(leader.keys.status().whyNeeded(members.get("b").id)).isEmpty();
+        assertThat(leader.keys.status().facts().get(0).fitting()).containsExactly("a", "c");
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.ReceivingKey;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Offer;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
@@ -16,6 +17,10 @@ import io.raftkms.signer.signing.threshold.wire.ShareWire.Terms;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
@@ -178,5 +183,30 @@ class ResharingIntruderTest {
         LongStream.rangeClosed(2, 6).forEach(this::storeOnlyOnA);
 
         assertThat(operator.generations("a")).containsExactly(6L, 5L, 1L);
+    }
+
+    @Test
+    void highestNumberOnOneMemberBlocksNoLaterRefresh() throws Exception {
+        long highest = Plans.highestGeneration(Clock.fixed(Instant.EPOCH, ZoneOffset.UTC));
+        storeOnlyOnA(highest);
+
+        members.clockAhead = Duration.ofSeconds(1);
+
+        assertThat(operator.refresh("b").generation()).isEqualTo(highest + 1);
+    }
+
+    @Test
+    void memberThatOnlyClaimsAShareIsNoHolder() throws IOException {
+        Holding ofB = members.call("d", "b", Call.newBuilder().setOffer(Offer.getDefaultInstance()))
+                .join()
+                .getHolding();
+        members.network = (from, to, call, deliver) -> deliver.get()
+                .thenApply(reply ->
+                        to.equals("d") ? reply.toBuilder().setHolding(ofB).build() : reply);
+
+        Terms.Builder claimed = refresh().removeHolders(id("b")).putHolders(id("d"), shareOf("b"));
+        members.remove("b");
+
+        assertThat(getsAPart(claimed)).isFalse();
     }
 }

@@ -269,6 +269,18 @@ class ResharingTest {
     }
 
     @Test
+    void newcomerDealsForHoldersThatHaveOnlyAGenerationFromBeforeItsTime() throws Exception {
+        members.add("e");
+        cut(Reshare.Step.STORE, "c", "d");
+        assertThatThrownBy(() -> repair("e")).hasMessageContaining("does not answer");
+
+        members.network = ShareHolders.SOUND;
+        operator.waitAWhile(members.names());
+
+        assertOneShareEachOfTheKey();
+    }
+
+    @Test
     void periodicChecksDoNotDisturbARunningRepair() throws Exception {
         members.add("e");
         cut(Reshare.Step.STORE, "b", "c", "d");

@@ -27,6 +27,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The seed fixes operations and faults. The order of concurrent calls can differ between runs.
  */
 class ShareYearsTest {
-    private static final int OPERATIONS = Integer.getInteger("raftkms.shares.operations", 200);
     private static final int MOST_MEMBERS = 5;
 
     private enum Operation {
@@ -66,15 +66,28 @@ class ShareYearsTest {
     private int failedCommands;
 
     @Test
-    @Timeout(1200)
-    void keySurvivesAndOldSharesAreUseless(@TempDir Path directory) throws Exception {
+    @Timeout(300)
+    void keySurvivesThirtyOperations(@TempDir Path directory) throws Exception {
+        play(directory, 30);
+    }
+
+    @Test
+    @Tag("lifecycle")
+    @Timeout(1500)
+    void keySurvivesHundredsOfOperations(@TempDir Path directory) throws Exception {
+        play(directory, 400);
+
+        assertThat(failedCommands).as("commands that a fault has hit").isGreaterThan(20);
+    }
+
+    private void play(Path directory, int operations) throws Exception {
         members = new ShareHolders(directory, threshold, 3);
         operator = new ShareOperator(members);
         List<Operation> done = new ArrayList<>();
         try {
             disturb(0, () -> {});
             backUp();
-            while (done.size() < OPERATIONS) {
+            while (done.size() < operations) {
                 done.add(pick(
                         Stream.of(Operation.values()).filter(this::isPossible).toList()));
                 run(done.get(done.size() - 1));
@@ -82,11 +95,12 @@ class ShareYearsTest {
             }
         } catch (RuntimeException | AssertionError e) {
             throw new AssertionError(
-                    "repeat with -Dtest=ShareYearsTest -Draftkms.shares.seed=" + seed + "; operations: " + done, e);
+                    "repeat with -Dtest=ShareYearsTest -Draftkms.excluded.groups= -Draftkms.shares.seed=" + seed
+                            + "; operations: " + done,
+                    e);
         } finally {
             members.close();
         }
-        assertThat(failedCommands).as("commands that a fault has hit").isPositive();
     }
 
     private boolean isPossible(Operation operation) {
