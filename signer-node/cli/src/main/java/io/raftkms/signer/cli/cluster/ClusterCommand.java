@@ -150,7 +150,9 @@ public final class ClusterCommand extends CommandGroup {
                     throw new CommandException(
                             MessageCode.DRAIN_REFUSED,
                             outage + need.sentence(),
-                            (need.possible() > need.required() ? "First start or repair the other members. " : "")
+                            (need.possible() > need.required()
+                                            ? "First start or repair the other members. "
+                                            : "No other member can hold a spare share. ")
                                     + "To accept the outage, run: " + commandLine("cluster drain --allow-outage"));
                 }
             }

@@ -188,11 +188,16 @@ final class MemberGauges {
     /** This member's threshold keys. A key that is sealed or not enrolled has no series, so that it raises no alert. */
     void ofShares(ClusterMember member, Supplier<List<ShareFacts>> shares) {
         Map<MetricFamily, ToLongFunction<ShareFacts>> ofShare = Map.of(
-                MetricFamily.SHARES_THRESHOLD, ShareFacts::threshold,
-                MetricFamily.SHARES_FITTING, share -> share.fitting().size(),
-                MetricFamily.SHARES_UNFINISHED, share -> share.unfinished() ? 1 : 0,
+                MetricFamily.SHARES_THRESHOLD,
+                ShareFacts::threshold,
+                MetricFamily.SHARES_FITTING,
+                share -> share.fitting().size(),
+                MetricFamily.SHARES_UNFINISHED,
+                share -> share.unfinished() ? 1 : 0,
+                MetricFamily.SHARES_UNSAVED,
+                share -> share.unsaved() ? 1 : 0,
                 MetricFamily.SHARES_FORMER_HOLDERS,
-                        share -> share.formerHolders().size());
+                share -> share.formerHolders().size());
         ofShare.forEach((family, value) -> metrics.gauges(family, readings -> {
             Set<ConsensusPublicKey> inUse = member.ledger().keys().stream()
                     .filter(state -> !state.sealed())

@@ -161,6 +161,11 @@ public enum MetricFamily {
             "raftkms_shares_former_holders",
             "Removed members whose shares still fit a share of this member",
             "address"),
+    SHARES_UNSAVED(
+            MetricType.GAUGE,
+            "raftkms_shares_unsaved",
+            "1 while this member's share file is gone or damaged, and cannot be written back",
+            "address"),
     DISK_FREE(
             MetricType.GAUGE,
             "raftkms_disk_free_bytes",

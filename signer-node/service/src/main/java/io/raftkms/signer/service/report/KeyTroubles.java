@@ -124,7 +124,8 @@ final class KeyTroubles {
             }
             String file = ConfigurationPaths.of(report, leader.name());
             String next = own.isPresent()
-                    ? "read the log of member " + leader.name() + ", and test the key there: raftkms doctor -c " + file
+                    ? startHolders(leader, key) + "read the log of member " + leader.name()
+                            + ", and test the key there: raftkms doctor -c " + file
                     : chain.isDefined()
                             ? defined.supply(List.of(leader.name()))
                             : "add the chain and its key to the configuration of member " + leader.name()
@@ -133,6 +134,21 @@ final class KeyTroubles {
                     ChainState.KEY_UNUSABLE,
                     new NotReady("key of chain " + chain.id() + " does not sign on the leader", next)));
         });
+    }
+
+    /** The beginning of the advice if the leader lacks partners and some are unreachable; else empty. */
+    private String startHolders(ClusterReport.Member leader, KeyReport key) {
+        List<String> down = report.voters().stream()
+                .filter(one -> one.facts() == null && !one.witness())
+                .map(ClusterReport.Member::name)
+                .sorted()
+                .toList();
+        return leader.facts()
+                .share(key.publicKey())
+                .filter(share -> share.fitting().size() < share.threshold() && !down.isEmpty())
+                .map(share -> "a signature needs " + share.threshold() + " shares, so start " + String.join(", ", down)
+                        + "; if that does not help, ")
+                .orElse("");
     }
 
     /** The advice has no height: operators must bring their own, since the leader may have written the ledger's. */

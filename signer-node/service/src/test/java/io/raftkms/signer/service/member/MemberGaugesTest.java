@@ -105,6 +105,7 @@ class MemberGaugesTest {
                         "raftkms_shares_threshold 2",
                         "raftkms_shares_fitting 3",
                         "raftkms_shares_unfinished 1",
+                        "raftkms_shares_unsaved 0",
                         "raftkms_shares_former_holders 1");
     }
 

@@ -46,6 +46,12 @@ class ToleranceTest {
     }
 
     @Test
+    void advisesToStartTheHolderThatIsMissing() {
+        assertThat(SampleShares.of(2, "a b:down w:witness").chains().get(0).next())
+                .startsWith("a signature needs 2 shares, so start b;");
+    }
+
+    @Test
     void warnsOfAnOldShareInTheWordsThatStopUpgrades() {
         assertThat(SampleShares.of(2, "a b c:old").verdict().warnings())
                 .singleElement()
