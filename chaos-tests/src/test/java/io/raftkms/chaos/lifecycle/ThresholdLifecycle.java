@@ -4,11 +4,14 @@ import static io.raftkms.chaos.lifecycle.TestValidator.LIMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Member;
+import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.cluster.TestCluster;
 import io.raftkms.chaos.run.InCi;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -104,6 +107,64 @@ class ThresholdLifecycle {
             load.awaitMore(40);
             assertNothingLost(load, "replacement");
         }
+    }
+
+    @Test
+    void growsToThreeOfFourAndReplacesARunningMember() throws Exception {
+        TestCluster cluster = validator.runningWithShares();
+        try (Load load = Load.steady(validator, 1, false)) {
+            String reshare = "cluster shares reshare --threshold 3 --holders a,b,c,d";
+            assertThat(add(cluster, Newcomer.make(validator, cluster, "d", "add")))
+                    .contains(reshare);
+            runOn(cluster, reshare, "a", "b");
+            awaitStatus(cluster.member("a"), "any 3 shares sign, 4 answer and fit: 1 may fail");
+            load.awaitMore(20);
+            assertThat(cluster.member("a").attempt("cluster", "remove", "c").errors())
+                    .contains("RK-1224");
+
+            Member old = cluster.member("c");
+            Newcomer successor = Newcomer.make(validator, cluster, "e", "replace", "c");
+            assertThat(add(cluster, successor)).contains("reshare --threshold 4 --holders a,b,c,d,e");
+            runOn(cluster, "cluster shares repair e", "a", "b", "d");
+            cluster.replace(old, successor.argument());
+            cluster.forget(old);
+            assertThat(cluster.onLeader("cluster", "replace", "c", successor.argument()))
+                    .contains("Any 3 of 4 shares sign", "is now useless");
+
+            assertThat(combine(cluster.member("a"), cluster.member("d"), old).exitCode())
+                    .isNotZero();
+            assertThat(combine(cluster.member("a"), cluster.member("d"), successor.member())
+                            .exitCode())
+                    .isZero();
+            // From here on, every signature needs both new members.
+            cluster.member("b").stop();
+            load.awaitMore(40);
+            assertNothingLost(load, "from 2 of 3 to 3 of 4");
+        }
+    }
+
+    private static String add(TestCluster cluster, Newcomer newcomer) throws Exception {
+        newcomer.member().start();
+        newcomer.awaitAnswers();
+        return cluster.onLeader("cluster", "add", newcomer.argument());
+    }
+
+    private static void runOn(TestCluster cluster, String command, String... names) throws Exception {
+        for (String name : names) {
+            cluster.member(name).command(command.split(" "));
+        }
+    }
+
+    private Program.Outcome combine(Member... holders) throws Exception {
+        List<String> words = new ArrayList<>(List.of(
+                "softsign",
+                "combine",
+                "--out",
+                validator.directory().resolve("combined.json").toString()));
+        for (Member holder : holders) {
+            words.add(share(holder).toString());
+        }
+        return validator.program().run(LIMIT, words.toArray(String[]::new));
     }
 
     @Test

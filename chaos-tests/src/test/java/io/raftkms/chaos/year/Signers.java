@@ -161,6 +161,19 @@ final class Signers implements AutoCloseable {
         }
     }
 
+    /** Refreshes the shares, if the members have shares. */
+    void refreshShares() {
+        if (ConsensusKey.threshold().isPresent()) {
+            Waiting.until(
+                    "a spare share",
+                    () -> JSON.readTree(status("--json"))
+                            .at("/tolerance/may_fail")
+                            .asInt(),
+                    spare -> spare > 0);
+            run("cluster", "shares", "refresh");
+        }
+    }
+
     /** Changes the chain's id in every configuration, as "A chain with a new id" in docs/life-cycle.md says. */
     void changeChainId(String oldId, String newId) throws IOException, InterruptedException {
         for (Member member : cluster.members()) {

@@ -100,13 +100,15 @@ final class Stages {
         return "inactive, then active again: " + reentry();
     }
 
-    /** The chain halts at an agreed height. The operator uses the halt to restart every member, too. */
+    /** The chain halts at an agreed height. The operator uses the halt to restart every member and to refresh shares. */
     String upgrade() throws IOException, InterruptedException {
         long halt = chain.height() + SAMPLE;
         chain.restart("--halt-height=" + halt);
         chain.awaitHeight(halt - 1);
         awaitState(HALTED);
         signers.restartInTurn(() -> awaitState(HALTED));
+        // The rest of the year, and the key that moves out, then use shares that the members made.
+        signers.refreshShares();
         assertThat(chain.height()).as("the height of the halted chain").isLessThanOrEqualTo(halt);
         chain.restart();
         return "halted at height " + halt + ": " + signsAgain();
