@@ -349,7 +349,7 @@ final class MembershipCommands {
                     out -> MembershipCommands.print(name + " was added", name + " is already a member", report, out));
             sayPushStep(connection, joiner);
             if (!listener) {
-                shares.afterAdding(report);
+                shares.afterAdding(name, report);
             }
         }
     }

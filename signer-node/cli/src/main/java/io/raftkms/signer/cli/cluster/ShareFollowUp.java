@@ -37,8 +37,12 @@ final class ShareFollowUp {
         this.out = out;
     }
 
-    void afterAdding(GroupReport change) {
-        follow(change, outlook -> true, ShareOutlook::guarantees);
+    /** A member that has just caught up can be slow to answer, and the advice depends on its answer. */
+    void afterAdding(String name, GroupReport change) {
+        List<String> running = Stream.concat(
+                        Stream.of(name), before.answering().stream().map(ClusterReport.Member::name))
+                .toList();
+        follow(change, outlook -> outlook.knowsSharesOf(running), ShareOutlook::guarantees);
     }
 
     void afterRemoving(String name, GroupReport change) {

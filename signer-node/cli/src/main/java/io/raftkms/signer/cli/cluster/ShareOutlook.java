@@ -80,6 +80,11 @@ final class ShareOutlook {
         return lines;
     }
 
+    /** Whether it is known for each of these members if it has shares that fit. */
+    boolean knowsSharesOf(List<String> members) {
+        return tolerance.shares().stream().flatMap(key -> unseen(key).stream()).noneMatch(members::contains);
+    }
+
     /** Whether waiting cannot change what {@link #removedShare} says. */
     boolean isSettled(String removed, Tolerance before) {
         return !names(ShareOutlook::isOlder).isEmpty()

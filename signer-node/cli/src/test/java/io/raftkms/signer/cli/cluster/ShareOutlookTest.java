@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.service.report.SampleShares;
 import io.raftkms.signer.service.report.Tolerance;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,14 @@ class ShareOutlookTest {
         assertThat(String.join("\n", outlook(2, "a b c:down d:empty").guarantees()))
                 .contains("assumes a share on c", "no member may fail", "raftkms cluster shares repair d -c a.toml")
                 .doesNotContain("reshare");
+    }
+
+    @Test
+    void waitsForTheNewMemberButNotForADeadOne() {
+        assertThat(outlook(2, "a b c d:down").knowsSharesOf(List.of("a", "b", "d")))
+                .isFalse();
+        assertThat(outlook(2, "a b c:down d:empty").knowsSharesOf(List.of("a", "b", "d")))
+                .isTrue();
     }
 
     @Test
