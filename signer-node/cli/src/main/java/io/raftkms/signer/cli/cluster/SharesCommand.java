@@ -57,6 +57,9 @@ public final class SharesCommand extends CommandGroup {
         List<String> lines = new ArrayList<>();
         lines.add((plan.missing() > 0 ? "The new shares will go to " : "The holders are ")
                 + String.join(", ", plan.holders().keySet()) + ". " + quorum.sentences());
+        if (!plan.newcomers().isEmpty()) {
+            lines.add("New among them: " + String.join(", ", plan.newcomers()) + ".");
+        }
         if (!plan.absent().isEmpty()) {
             lines.add(
                     "Not reachable: " + String.join(", ", plan.absent())

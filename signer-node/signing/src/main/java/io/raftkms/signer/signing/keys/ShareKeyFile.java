@@ -105,9 +105,10 @@ public final class ShareKeyFile {
      * Replaces the shares in the file durably, encrypted as before.
      *
      * @param next the newest generation first
+     * @return what was written
      * @throws KeyFaultException also if somebody has put another file there since it was opened
      */
-    public synchronized void store(List<KeyShare> next, SecureRandom random) throws KeyFaultException {
+    public synchronized ShareFile store(List<KeyShare> next, SecureRandom random) throws KeyFaultException {
         if (!files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(content)) {
             throw new KeyFaultException(
                     MessageCode.FILE_NOT_WRITTEN,
@@ -122,6 +123,7 @@ public final class ShareKeyFile {
         }
         content = written;
         shares = List.copyOf(next);
+        return written;
     }
 
     /**
@@ -141,7 +143,7 @@ public final class ShareKeyFile {
                     MessageCode.SHARE_UNSAVED, path + " is missing, and cannot be written back: " + e.getMessage());
         }
         files.requirePrivate(path);
-        if (!isOnDisk()) {
+        if (!isOnDisk(content)) {
             throw new KeyFaultException(
                     MessageCode.SHARE_UNSAVED,
                     path
@@ -182,26 +184,26 @@ public final class ShareKeyFile {
         return Files.getAttribute(directory, "unix:dev");
     }
 
-    /** A reload can open the file just before a step of a resharing rewrites it. Then this takes over what the step wrote. */
-    private boolean isOnDisk() {
+    private boolean isOnDisk(ShareFile expected) {
         try {
-            ShareFile found = files.read(path, FileKind.KEY_SHARE, ShareFile::parse);
-            if (!found.equals(content) && found.salt().equals(content.salt())) {
-                List<KeyShare> stored = found.shares(lock);
-                if (stored.stream().anyMatch(this::isNewest)) {
-                    content = found;
-                    shares = stored;
-                }
-            }
-            return found.equals(content);
-        } catch (KeyFaultException | FileFormatException e) {
+            return files.read(path, FileKind.KEY_SHARE, ShareFile::parse).equals(expected);
+        } catch (KeyFaultException e) {
             return false;
         }
     }
 
-    private boolean isNewest(KeyShare share) {
-        return !shares.isEmpty()
-                && share.threshold() == threshold()
-                && share.publicShare().equals(shares.get(0).publicShare());
+    /**
+     * Takes over what this member has written through an earlier instance, if the disk has it. A reload can open the file
+     * just before a resharing rewrites it.
+     */
+    public synchronized void follow(ShareFile written) {
+        if (!written.equals(content) && written.salt().equals(content.salt()) && isOnDisk(written)) {
+            try {
+                shares = written.shares(lock);
+                content = written;
+            } catch (FileFormatException e) {
+                throw new IllegalStateException("the member cannot open a file that it has written", e);
+            }
+        }
     }
 }

@@ -95,6 +95,7 @@ final class ReshareCoordinator {
             for (MemberId other : survey.others()) {
                 ShareRefusal.unless(
                         terms.containsHolders(other.toString())
+                                || !survey.isMeantToHold(other, survey.base().own())
                                 || survey.answer(other)
                                         .filter(one -> one.getPublicSharesCount() > 0)
                                         .isEmpty(),
@@ -122,6 +123,15 @@ final class ReshareCoordinator {
             Terms terms = survey.repair(newcomer);
             boolean fits = terms.containsHolders(newcomer.toString())
                     && survey.base().others().containsKey(newcomer);
+            for (MemberId holder : members(terms.getHoldersMap().keySet().stream())) {
+                // With all members present, the automatic refresh includes such a holder.
+                boolean current = holder.equals(self) || survey.base().others().containsKey(holder);
+                ShareRefusal.unless(
+                        !fits || current || terms.getAbsentCount() == 0,
+                        name + " has its share, but " + holder.name() + " has missed that generation; on "
+                                + terms.getThreshold() + " other holders run: raftkms cluster shares repair "
+                                + holder.name());
+            }
             return fits ? unchanged(survey, terms) : consentAndRun(survey, terms, Plan.Purpose.REPAIR);
         });
     }
@@ -303,12 +313,24 @@ final class ReshareCoordinator {
                 .filter(index -> !taken.contains(index));
     }
 
-    private static Reshared result(Plan plan, int missing, long generation, List<MemberId> dealers, boolean settled) {
+    private Reshared result(Plan plan, int missing, long generation, List<MemberId> dealers, boolean settled) {
         Map<String, Integer> holders = new TreeMap<>();
         receivers(plan.getTerms()).forEach(holder -> holders.put(holder.name(), Plans.index(plan, holder)));
+        List<String> newcomers = around.member().group().members().stream()
+                .filter(one -> plan.getTerms().containsNewcomers(one.id().toString()))
+                .map(one -> one.id() + " at " + one.host() + ":" + one.peerPort())
+                .sorted()
+                .toList();
         List<String> absent = names(members(plan.getTerms().getAbsentList().stream()));
         return new Reshared(
-                missing, generation, plan.getTerms().getThreshold(), holders, names(dealers), absent, settled);
+                missing,
+                generation,
+                plan.getTerms().getThreshold(),
+                holders,
+                newcomers,
+                names(dealers),
+                absent,
+                settled);
     }
 
     /**

@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
+import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.threshold.Dealing;
 import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.protocol.threshold.ReceivedParts;
@@ -22,6 +23,7 @@ import io.raftkms.signer.signing.keys.ShareKeyFile;
 import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
 import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
+import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Plan;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.PublicShare;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +102,7 @@ final class Resharing {
     private final MemberId self;
 
     private volatile ReceivingKey newcomerKey;
+    private Optional<ShareFile> lastWritten = Optional.empty();
     private Optional<Consent> consent = Optional.empty();
     private Optional<Attempt> attempt = Optional.empty();
 
@@ -128,12 +132,21 @@ final class Resharing {
 
     /** Asks all members, and then continues on the thread that changes share files. */
     <T> CompletableFuture<T> survey(ShareKeyFile file, Function<ShareSurvey, T> then) {
+        return survey(file, partners::askAll, then);
+    }
+
+    /** @param askAll must ask anew: answers from before this member stored a share would let it delete too much */
+    <T> CompletableFuture<T> survey(
+            ShareKeyFile file,
+            Supplier<CompletableFuture<Map<MemberId, Holding>>> askAll,
+            Function<ShareSurvey, T> then) {
         List<KeyShare> own = file.shares();
-        return partners.askAll()
+        return askAll.get()
                 .thenApplyAsync(
                         answers -> {
                             expire();
-                            rosters.update(file.shares(), partners);
+                            lastWritten.ifPresent(file::follow);
+                            rosters.update(file.shares(), partners, proofs);
                             return then.apply(new ShareSurvey(self, own, partners.others(), answers, rosters, proofs));
                         },
                         around.files());
@@ -346,7 +359,7 @@ final class Resharing {
         return on(asked, step(Reshare.Step.POSITIONS, now.plan), STEP.dividedBy(2))
                 .thenApplyAsync(
                         replies -> {
-                            replies.values().forEach(reply -> rule.takeOver(key, reply.getFloorsList()));
+                            replies.forEach((holder, reply) -> rule.takeOver(key, holder, reply.getFloorsList()));
                             return store(file, running(now.plan), share);
                         },
                         around.files());
@@ -402,7 +415,7 @@ final class Resharing {
 
     private void write(ShareKeyFile file, List<KeyShare> shares) {
         try {
-            file.store(shares, around.random());
+            lastWritten = Optional.of(file.store(shares, around.random()));
         } catch (KeyFaultException e) {
             throw new ShareRefusal(e.getMessage());
         }

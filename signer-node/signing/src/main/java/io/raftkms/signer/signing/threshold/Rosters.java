@@ -63,10 +63,10 @@ final class Rosters {
     }
 
     /**
-     * Adds the members whose shares are seen to fit. For a share that came from a split, every member counts that has not
+     * Adds the members that prove to have a share that fits. For a share that came from a split, every member counts that has not
      * shown that it lacks the generation.
      */
-    void update(List<KeyShare> own, Partners partners) {
+    void update(List<KeyShare> own, Partners partners, ProvenHolders proofs) {
         load();
         for (Circle circle : partners.circles(own)) {
             Optional<Roster> known = of(circle.own());
@@ -76,7 +76,10 @@ final class Rosters {
                         .map(holding ->
                                 holding.containsPublicShares(circle.own().generation()))
                         .orElse(true);
-                if (known.isPresent() ? circle.others().containsKey(other) : mayHold) {
+                boolean holds = circle.others().containsKey(other)
+                        && proofs.isProven(
+                                other, circle.others().get(other), circle.own().generation());
+                if (known.isPresent() ? holds : mayHold) {
                     seen.add(other.toString());
                 }
             }

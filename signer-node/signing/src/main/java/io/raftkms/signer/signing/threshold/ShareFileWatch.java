@@ -6,6 +6,7 @@ import io.raftkms.consensus.rule.KeyState;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.signer.signing.keys.KeyFaultException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
+import java.nio.file.Files;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,6 +21,7 @@ final class ShareFileWatch {
     private final OwnKeys keys;
     private final ShareAudit audit;
     private final Map<ConsensusPublicKey, String> problems = new ConcurrentHashMap<>();
+    private final Map<ConsensusPublicKey, Boolean> shredded = new ConcurrentHashMap<>();
 
     ShareFileWatch(ClusterMember member, OwnKeys keys, ShareAudit audit) {
         this.member = member;
@@ -29,8 +31,10 @@ final class ShareFileWatch {
 
     /** Reads the disk. */
     void check(ShareKeyFile file) {
+        boolean left = hasLeft(file.publicKey());
+        shredded.put(file.publicKey(), left && Files.notExists(file.path()));
         try {
-            if (!file.shares().isEmpty() && !hasLeft(file.publicKey()) && file.keepOnDisk()) {
+            if (!file.shares().isEmpty() && !left && file.keepOnDisk()) {
                 String what = file.path() + " was missing, and the member has written it back from memory";
                 LOG.warn("{} {}", MessageCode.SHARE_UNSAVED, what);
                 audit.record("written_back", file.publicKey(), what);
@@ -53,5 +57,10 @@ final class ShareFileWatch {
     /** Why a restart would lose this member's share, as of the last check. */
     Optional<String> problem(ShareKeyFile file) {
         return Optional.ofNullable(problems.get(file.publicKey()));
+    }
+
+    /** Whether the key is sealed and its file deleted, as of the last check. Such a key gets no new shares. */
+    boolean isShredded(ShareKeyFile file) {
+        return shredded.getOrDefault(file.publicKey(), false);
     }
 }

@@ -57,6 +57,9 @@ final class ShareRule {
     /** Each chain whose record a newcomer takes over keeps a file open. */
     private static final int MOST_CHAINS = 500;
 
+    /** A holder that reported a far higher position could keep a newcomer from ever signing. */
+    private static final int MOST_HEIGHTS_AHEAD = 100;
+
     private final ClusterMember member;
     private final OwnKeys keys;
     private final GivenShares given;
@@ -295,7 +298,19 @@ final class ShareRule {
     }
 
     /** A newcomer refuses what this holder would refuse, whatever its own ledger says, and also on chains that it gets later. */
-    void takeOver(ConsensusPublicKey key, List<Reserved> positions) {
+    void takeOver(ConsensusPublicKey key, MemberId holder, List<Reserved> positions) {
+        for (Reserved one : positions) {
+            Optional<KeyState> state = member.ledger().key(new KeyId(one.getChainId(), key));
+            long mark = state.map(known -> known.mark().height()).orElse(0L);
+            ShareRefusal.unless(
+                    one.getHeight() - mark <= MOST_HEIGHTS_AHEAD
+                            || state.flatMap(known -> known.recent().at(position(one)))
+                                    .isPresent(),
+                    holder.name() + " has recorded height " + one.getHeight() + " on chain " + one.getChainId()
+                            + ", but the mark here is at " + mark
+                            + "; repeat the command when this member has caught up and every holder has accepted any lowering. If it still fails, "
+                            + holder.name() + " or the leader is faulty");
+        }
         List<Reserved> floors =
                 positions.stream().filter(one -> one.getSha256().isEmpty()).toList();
         ShareRefusal.unless(floors.size() <= MOST_CHAINS, "a holder reports too many chains for one key");

@@ -107,7 +107,9 @@ public final class ShareStatus {
                         circle.own().generation(),
                         answering.apply(circle),
                         file.shares().size() > 1,
-                        rostersOf.apply(file).formerHolders(file.shares(), member),
+                        fileWatch.isShredded(file)
+                                ? List.of()
+                                : rostersOf.apply(file).formerHolders(file.shares(), member),
                         fileWatch.problem(file).isPresent(),
                         thresholds.verified(circle.own(), partners)))
                 .max(Comparator.comparing(one -> one.fitting.size() - one.threshold))

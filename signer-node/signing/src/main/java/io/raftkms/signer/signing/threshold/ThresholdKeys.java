@@ -44,6 +44,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,6 +116,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     private final ShareAudit audit;
     private final ShareFileWatch fileWatch;
     private final ExecutorService coordinating = DaemonThreads.pool("shares-plan", KEYS_AT_ONCE);
+    private CompletableFuture<Void> keepingFiles = CompletableFuture.completedFuture(null);
     private long checks;
 
     public ThresholdKeys(
@@ -310,15 +312,25 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     CompletableFuture<Void> checked() {
         giving.dropExpired();
         keys.byId().values().forEach(wholeKeys::review);
-        boolean force = ++checks % FORCE_EVERY == 0;
-        List<CompletableFuture<?>> work = new ArrayList<>();
-        for (ShareKeyFile file : keys.shareFiles()) {
+        List<ShareKeyFile> files = keys.shareFiles();
+        // On a slow disk, work on files is skipped instead of queued. Commitments never wait for the disk.
+        boolean onDisk = !files.isEmpty() && keepingFiles.isDone();
+        if (onDisk) {
+            boolean force = ++checks % FORCE_EVERY == 0;
+            keepingFiles = CompletableFuture.runAsync(() -> keepFiles(files, force), around.files);
+        }
+        List<CompletableFuture<?>> work = new ArrayList<>(List.of(keepingFiles));
+        for (ShareKeyFile file : files) {
             OfKey key = of(file);
-            work.add(CompletableFuture.runAsync(() -> keepFiles(file, force), around.files));
-            work.add(key.resharing
-                    .survey(file, survey -> key.coordinator.check(file, survey))
-                    .whenCompleteAsync((refresh, failure) -> key.signing.prepare(file), around.ahead)
-                    .thenCompose(refresh -> refresh));
+            Supplier<CompletableFuture<Map<MemberId, Holding>>> ask = () -> key.partners
+                    .askAll()
+                    .whenCompleteAsync((answers, never) -> key.signing.prepare(file), around.ahead);
+            work.add(
+                    onDisk && !fileWatch.isShredded(file)
+                            ? key.resharing
+                                    .survey(file, ask, survey -> key.coordinator.check(file, survey))
+                                    .thenCompose(refresh -> refresh)
+                            : ask.get());
         }
         // The next check tries again, and a signature or the status says what is wrong.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
@@ -328,11 +340,17 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 });
     }
 
-    private void keepFiles(ShareKeyFile file, boolean force) {
-        if (force) {
-            fileWatch.check(file);
+    private void keepFiles(List<ShareKeyFile> files, boolean force) {
+        for (ShareKeyFile file : files) {
+            if (force) {
+                fileWatch.check(file);
+            }
+            try {
+                rule.keepUp(file.publicKey());
+            } catch (ShareRefusal e) {
+                LOG.debug("the record of shares is behind the ledger: {}", e.getMessage());
+            }
         }
-        rule.keepUp(file.publicKey());
         try {
             if (force) {
                 given.force();
@@ -400,7 +418,10 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
     /** The keys of which this member has a share file, on each of their chains. */
     public List<KeyId> ids() {
         return keys.byId().entrySet().stream()
-                .filter(entry -> entry.getValue().share().isPresent())
+                .filter(entry -> entry.getValue()
+                        .share()
+                        .filter(file -> !fileWatch.isShredded(file))
+                        .isPresent())
                 .map(Map.Entry::getKey)
                 .toList();
     }

@@ -209,4 +209,43 @@ class ResharingIntruderTest {
 
         assertThat(getsAPart(claimed)).isFalse();
     }
+
+    @Test
+    void memberThatWasLeftOutCannotClaimItsWayBackIn() throws Exception {
+        List<String> holders = List.of("a", "b", "d");
+        members.network = (from, to, call, deliver) -> deliver.get().thenApply(reply -> {
+            List<KeyShare> ofD = members.get("d").own.share().orElseThrow().shares();
+            return to.equals("c") && !ofD.isEmpty()
+                    ? reply.toBuilder()
+                            .setHolding(reply.getHolding().toBuilder()
+                                    .setIndex(4)
+                                    .putPublicShares(2, ofD.get(0).publicShare()))
+                            .build()
+                    : reply;
+        });
+        operator.untilDone(holders, on -> operator.reshare(2, holders, on));
+
+        members.remove("c");
+
+        assertThat(members.get("a").keys.status().facts().get(0).formerHolders())
+                .isEmpty();
+    }
+
+    @Test
+    void holderCannotSetANewcomersRecordFarAhead() {
+        members.network = (from, to, call, deliver) -> deliver.get()
+                .thenApply(reply -> to.equals("c") && reply.getFloorsCount() > 0
+                        ? reply.toBuilder()
+                                .setFloors(0, reply.getFloors(0).toBuilder().setHeight(1L << 62))
+                                .build()
+                        : reply);
+        assertThatThrownBy(() -> operator.untilDone(List.of("a", "b"), on -> operator.repair("d", on)))
+                .hasMessageContaining("d: c has recorded height");
+
+        members.kill("c");
+        operator.untilDone(List.of("a", "b"), on -> operator.repair("d", on));
+
+        ByteString vote = members.reserved(1);
+        assertThat(members.verifies(vote, members.get("d").sign(vote))).isTrue();
+    }
 }

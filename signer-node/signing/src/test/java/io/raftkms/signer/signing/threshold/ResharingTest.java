@@ -150,7 +150,15 @@ class ResharingTest {
         assertThat(operator.repair("d", "a").missing()).isEqualTo(2);
         assertThat(operator.repair("d", "c").missing()).isEqualTo(1);
         assertThat(operator.repair("d", "b"))
-                .isEqualTo(new Reshared(0, 3, 3, Map.of("a", 1, "b", 2, "c", 3, "d", 4), ABC, List.of(), true));
+                .isEqualTo(new Reshared(
+                        0,
+                        3,
+                        3,
+                        Map.of("a", 1, "b", 2, "c", 3, "d", 4),
+                        List.of(members.get("d").id + " at d:26671"),
+                        ABC,
+                        List.of(),
+                        true));
 
         assertOneShareEachOfTheKey();
         assertThat(operator.repair("d", "a").dealers()).isEmpty();
@@ -271,12 +279,30 @@ class ResharingTest {
     @Test
     void newcomerDealsForHoldersThatHaveOnlyAGenerationFromBeforeItsTime() throws Exception {
         members.add("e");
-        cut(Reshare.Step.STORE, "c", "d");
+        cut(Reshare.Step.STORE, "b", "d");
         assertThatThrownBy(() -> repair("e")).hasMessageContaining("does not answer");
 
         members.network = ShareHolders.SOUND;
         operator.waitAWhile(members.names());
 
+        assertOneShareEachOfTheKey();
+    }
+
+    @Test
+    void repeatedRepairNamesTheHolderThatMissedItWhileAnotherIsDead() throws Exception {
+        members.add("e");
+        members.network = (from, to, call, deliver) ->
+                to.equals("d") || (to.equals("b") && call.getReshare().getStep() == Reshare.Step.STORE)
+                        ? CompletableFuture.failedFuture(new IOException("cut"))
+                        : deliver.get();
+        assertThatThrownBy(() -> repair("e")).hasMessageContaining("b: it does not answer");
+        members.kill("d");
+
+        assertThatThrownBy(() -> repair("e")).hasMessageEndingWith("shares repair b");
+        operator.untilDone(List.of("a", "c", "e"), on -> operator.repair("b", on));
+
+        members.remove("d");
+        operator.check(members.names());
         assertOneShareEachOfTheKey();
     }
 

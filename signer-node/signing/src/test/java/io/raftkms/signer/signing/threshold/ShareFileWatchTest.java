@@ -3,14 +3,16 @@ package io.raftkms.signer.signing.threshold;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.consensus.ledger.Command;
-import io.raftkms.protocol.files.ShareFile;
 import io.raftkms.protocol.threshold.KeyShare;
+import io.raftkms.signer.signing.keys.Passphrases;
+import io.raftkms.signer.signing.keys.SecretFile;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
+import io.raftkms.signer.signing.keys.ThresholdKey;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.threshold.ShareHolders.Holder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -97,20 +99,14 @@ class ShareFileWatchTest {
 
     @Test
     void takesOverAStepThatWasWrittenAfterAReloadOpenedTheFile() throws Exception {
-        KeyShare next = KeyShare.of(
-                members.key.publicKey(), 2, 1, 2, members.dealt.get(1).value());
-        ShareKeyFile.replace(
-                a.file(),
-                ShareFile.of(
-                        next.publicKey(),
-                        2,
-                        List.of(next, members.dealt.get(0)),
-                        Optional.empty(),
-                        new SecureRandom()));
+        SecretFile secrets = SecretFile.ofThisProcess();
+        ShareKeyFile reloaded = ShareKeyFile.open(secrets, a.file(), Passphrases.stored(secrets), Optional.empty());
+        operator.refresh("b");
+        a.own = new VerifiedKey(new ThresholdKey(reloaded), members.key.publicKey());
 
         assertThat(unsavedAfterACheck()).isFalse();
 
-        assertThat(a.own.share().orElseThrow().shares()).hasSize(2);
+        assertThat(reloaded.shares()).extracting(KeyShare::generation).containsExactly(2L);
     }
 
     @Test
@@ -121,5 +117,6 @@ class ShareFileWatchTest {
         assertThat(unsavedAfterACheck()).isFalse();
 
         assertThat(a.file()).doesNotExist();
+        assertThat(a.keys.ids()).isEmpty();
     }
 }

@@ -161,7 +161,17 @@ class ShareYearsTest {
     }
 
     private void repair(String name) throws Exception {
-        command(running().stream().filter(other -> !other.equals(name)).toList(), on -> operator.repair(name, on));
+        try {
+            command(runningBut(name), on -> operator.repair(name, on));
+        } catch (CompletionException e) {
+            assertThat(e).hasMessageContaining("has missed that generation");
+            String behind = e.getMessage().substring(e.getMessage().lastIndexOf(' ') + 1);
+            operator.untilDone(runningBut(behind), on -> operator.repair(behind, on));
+        }
+    }
+
+    private List<String> runningBut(String name) {
+        return running().stream().filter(other -> !other.equals(name)).toList();
     }
 
     private void remove(String name) throws Exception {
