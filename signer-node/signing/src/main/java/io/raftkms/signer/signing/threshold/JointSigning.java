@@ -303,6 +303,12 @@ final class JointSigning {
         private void attempt(Circle circle, List<MemberId> chosen, boolean early) {
             Try attempt = new Try(circle, chosen, early);
             chosen.forEach(other -> attempt.await(other, stock.take(other, circle.own()), attempt::committed));
+            // The time of the commit is not the partners' fault, and a needless second try would slow a busy machine
+            // further.
+            CompletableFuture<Void> unused = asked.thenRun(() -> runHere(() -> limit(attempt, chosen)));
+        }
+
+        private void limit(Try attempt, List<MemberId> chosen) {
             long farthest =
                     chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
             Future<?> timer = around.signing()

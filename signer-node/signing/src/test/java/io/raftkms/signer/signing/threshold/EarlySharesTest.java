@@ -79,8 +79,6 @@ class EarlySharesTest {
                 replies.add(reply);
             }
         });
-        // A partner that was slow just now would be left out.
-        members.introduce();
         a.own.askAhead(bytes);
         Awaitility.await()
                 .pollDelay(Duration.ZERO)
@@ -127,6 +125,20 @@ class EarlySharesTest {
 
         assertSigns(a, bytes(BLOCK));
         assertSigns(a, EXTENSION);
+    }
+
+    @Test
+    void asksAnotherPartnerIfTheEarlyCallHangs() throws Exception {
+        start(2, 3);
+        CompletableFuture<Void> sent = new CompletableFuture<>();
+        members.network = (from, to, call, deliver) ->
+                call.getSign().getEarly() && sent.complete(null) ? new CompletableFuture<>() : deliver.get();
+        a.own.askAhead(bytes(BLOCK));
+        assertThat(sent).succeedsWithin(ShareHolders.LIMIT);
+
+        members.commit(members.reserve(BLOCK));
+
+        assertSigns(a, bytes(BLOCK));
     }
 
     @Test
