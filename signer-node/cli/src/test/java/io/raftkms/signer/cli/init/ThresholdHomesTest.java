@@ -3,12 +3,15 @@ package io.raftkms.signer.cli.init;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.protocol.files.ShareFile;
+import io.raftkms.protocol.threshold.KeyShare;
 import io.raftkms.signer.cli.Home;
 import io.raftkms.signer.cli.ShareScene;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +75,34 @@ class ThresholdHomesTest {
         scene.works("softsign import @/c/a" + SHARE + " @/c/a/link");
 
         assertThat(scene.fails(12, CHECK)).contains("RK-1229", "link is a second share file");
+    }
+
+    @Test
+    void filesInTheMiddleOfAChangeOfTheThresholdWorkWithEveryCommand() throws Exception {
+        scene.works(SPLIT);
+        scene.works("softsign split --threshold 3 --shares 3 @/key @/next");
+        for (String member : List.of("a", "b")) {
+            KeyShare old =
+                    scene.share("c/" + member + SHARE).shares(Optional.empty()).get(0);
+            byte[] value = scene.share("next/share-" + old.index() + ".json")
+                    .shares(Optional.empty())
+                    .get(0)
+                    .value();
+            List<KeyShare> both = List.of(KeyShare.of(old.publicKey(), 3, old.index(), 2, value), old);
+            Files.write(
+                    scene.file("c/" + member + SHARE),
+                    ShareFile.of(old.publicKey(), 3, both, Optional.empty(), new SecureRandom())
+                            .encode());
+        }
+
+        assertThat(scene.works(CHECK)).contains("share 1, any 3 of 3 sign");
+        assertThat(scene.works("softsign show @/c/a" + SHARE)).contains("1, threshold 3");
+        assertThat(scene.fails(12, "softsign combine --out @/again @/c/a" + SHARE))
+                .contains("at least 2 shares");
+        scene.works("softsign encrypt --passphrase-file @/pass @/c/a" + SHARE + " @/one");
+        scene.works("softsign import --passphrase-file @/pass @/c/b" + SHARE + " @/two");
+        scene.works("softsign combine -f base64 --passphrase-file @/pass --out @/again @/one @/two");
+        assertThat(scene.file("again")).hasSameBinaryContentAs(scene.file("key"));
     }
 
     @Test

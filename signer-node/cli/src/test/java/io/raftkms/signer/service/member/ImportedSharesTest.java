@@ -4,6 +4,7 @@ import static io.raftkms.signer.service.member.StatusScene.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.signer.cli.ShareScene;
+import io.raftkms.signer.service.keys.PushedKeys;
 import io.raftkms.signer.service.member.StatusScene.Run;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,12 @@ class ImportedSharesTest {
         String add = "chain add horcrux-1 --yes --public-key " + ShareScene.HORCRUX_KEY + " --threshold ";
         assertThat(works(add + 2)).contains("defined already");
         assertThat(run(add + 3).err()).contains("as shares with threshold 2");
-        works("chain push --yes");
+
+        // A member that has lost its share gets an empty file, and the advice has the present threshold.
+        scene.stop("c");
+        Files.delete(PushedKeys.directory(scene.configuration("c")).resolve(ShareScene.HORCRUX_ADDRESS + ".share"));
+        scene.start();
+        assertThat(works("chain push --yes")).contains("c lacks shares", "Run 2 of these commands");
     }
 
     @Test
