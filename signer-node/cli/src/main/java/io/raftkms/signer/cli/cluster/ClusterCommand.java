@@ -30,6 +30,7 @@ import io.raftkms.signer.service.api.UpgradeRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.Tolerance;
+import io.raftkms.signer.service.report.ToleranceKind;
 import java.io.PrintWriter;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -146,7 +147,7 @@ public final class ClusterCommand extends CommandGroup {
             List<Tolerance.Need> unmet = new Tolerance(status).without(List.of(status.self()));
             String outage = "signing stops while " + status.self() + " is down: ";
             for (Tolerance.Need need : unmet) {
-                if (need.kind() == Tolerance.Kind.SHARES && !allowOutage) {
+                if (need.kind() == ToleranceKind.SHARES && !allowOutage) {
                     throw new CommandException(
                             MessageCode.DRAIN_REFUSED,
                             outage + need.sentence(),

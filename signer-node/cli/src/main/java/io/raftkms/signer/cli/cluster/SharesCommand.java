@@ -73,7 +73,7 @@ public final class SharesCommand extends CommandGroup {
 
     private static String awaitedConsents(List<String> given, int missing) {
         return "allowed on " + String.join(", ", given) + "; run the same command on " + missing
-                + " more within 15 minutes";
+                + " more of the holders within 15 minutes";
     }
 
     @Command(

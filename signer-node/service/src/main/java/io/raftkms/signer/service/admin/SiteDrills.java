@@ -19,6 +19,7 @@ import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.report.SiteWarnings;
 import io.raftkms.signer.service.report.Tolerance;
+import io.raftkms.signer.service.report.ToleranceKind;
 import io.raftkms.signer.service.status.ClusterView;
 import io.raftkms.signer.signing.peer.PeerService;
 import java.time.Duration;
@@ -152,7 +153,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 + " with the key in two";
         List<String> names = away.stream().map(ClusterReport.Member::name).toList();
         List<Tolerance.Need> unmet = new Tolerance(report).without(names);
-        if (!unmet.isEmpty() && unmet.get(0).kind() == Tolerance.Kind.MAJORITY) {
+        if (!unmet.isEmpty() && unmet.get(0).kind() == ToleranceKind.MAJORITY) {
             long remaining = unmet.get(0).able().stream()
                     .filter(name -> !names.contains(name))
                     .count();

@@ -29,13 +29,6 @@ public final class Tolerance {
     /** A member can answer for its status while Raft hangs there. The leader sends heartbeats far more often than this. */
     private static final Duration UNHEARD = Duration.ofSeconds(10);
 
-    /** What a {@link Need} counts. */
-    public enum Kind {
-        MAJORITY,
-        KEY,
-        SHARES
-    }
-
     /**
      * Signing needs some of these members.
      *
@@ -43,7 +36,7 @@ public final class Tolerance {
      * @param possible how many would count if every member were in order
      * @param reason the need in words
      */
-    public record Need(Kind kind, int required, List<String> able, int possible, String reason) {
+    public record Need(ToleranceKind kind, int required, List<String> able, int possible, String reason) {
         int spare() {
             return able.size() - required;
         }
@@ -87,7 +80,7 @@ public final class Tolerance {
         shares = FittingShares.all(report, liveNames(one -> true));
         int required = voters.size() / 2 + 1;
         majority = new Need(
-                Kind.MAJORITY,
+                ToleranceKind.MAJORITY,
                 required,
                 liveNames(one -> true),
                 voters.size(),
@@ -95,7 +88,11 @@ public final class Tolerance {
         int possible = (int) voters.stream().filter(one -> !one.witness()).count();
         needs.add(majority);
         needs.add(new Need(
-                Kind.KEY, 1, liveNames(one -> !one.witness()), possible, "signing needs a voter that is no witness"));
+                ToleranceKind.KEY,
+                1,
+                liveNames(one -> !one.witness()),
+                possible,
+                "signing needs a voter that is no witness"));
         report.keys().stream()
                 .filter(key -> !key.state().equals(KeyReport.SEALED))
                 .forEach(key -> needOf(key, possible).ifPresent(needs::add));
@@ -124,14 +121,15 @@ public final class Tolerance {
         return holders(key.publicKey())
                 .filter(holders -> holders.spare() >= 0 || whole.isEmpty())
                 .map(holders -> new Need(
-                        Kind.SHARES,
+                        ToleranceKind.SHARES,
                         holders.threshold(),
                         holders.fitting(),
                         possible,
                         chain + holders.threshold() + " shares that fit"))
                 .or(() -> whole.isEmpty()
                         ? Optional.empty()
-                        : Optional.of(new Need(Kind.KEY, 1, whole, possible, chain + "a member with its key")));
+                        : Optional.of(
+                                new Need(ToleranceKind.KEY, 1, whole, possible, chain + "a member with its key")));
     }
 
     private List<String> liveNames(Predicate<ClusterReport.Member> which) {

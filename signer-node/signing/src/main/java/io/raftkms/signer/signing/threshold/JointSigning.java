@@ -268,7 +268,12 @@ final class JointSigning {
         }
 
         private boolean answersEarly(Circle circle, MemberId other) {
-            return circle.others().get(other).getProofsCount() > 0
+            // Voters without a share could elect a leader that lacks the entry, and that needs a partner who is bound
+            // to it.
+            boolean allVotersHold = circle.others().size() + 1
+                    >= around.member().group().voters().size();
+            return (allVotersHold || holders.isLow(circle))
+                    && circle.others().get(other).getProofsCount() > 0
                     && partners.trouble(other).isEmpty();
         }
 
