@@ -497,7 +497,8 @@ final class JointSigning {
                 synchronized (Signing.this) {
                     busy.removeAll(awaited);
                     awaited.clear();
-                    failures.merge(other, early ? 0 : 1, Integer::sum);
+                    // Only the first failure of a try counts: the next try may have used another lost commitment.
+                    failures.merge(other, early || over ? 0 : 1, Integer::sum);
                     reasons.add(reason);
                     // Also after a try that was overdue: this partner may be the only one, and is free again.
                     wantsTry |= !over;
