@@ -141,8 +141,11 @@ final class KeptClasses {
                 || isOfTheCommandLine(type.getSuperclass());
     }
 
-    /** With the records that it consists of, which may be those of other modules. */
+    /** With the records and enums that it consists of, which may be those of other modules. */
     private void keepRecord(Class<?> type) {
+        if (type.isEnum() && type.getName().startsWith("io.raftkms.")) {
+            reflect(type.getName(), WHOLE);
+        }
         if (!type.isRecord() || !type.getName().startsWith("io.raftkms.") || reflected.containsKey(type.getName())) {
             return;
         }
