@@ -50,6 +50,7 @@ class AdminRouteTest {
                 POST /v1/keys/push KeyPushRequest KeyPushReport SOCKET NOBODY
                 POST /v1/shares/refresh SharesRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/repair SharesRequest SharesReport SOCKET NOBODY
+                POST /v1/shares/reshare ReshareRequest SharesReport SOCKET NOBODY
                 POST /v1/shares/accept-lowering LoweringRequest SharesReport SOCKET NOBODY
                 GET /v1/relays Void RelaysReport SOCKET NOBODY
                 POST /v1/relays/admit AdmitRequest AdmitReport SOCKET NOBODY
