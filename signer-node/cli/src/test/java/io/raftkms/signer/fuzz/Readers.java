@@ -34,7 +34,9 @@ final class Readers {
             entry("signer.service.keys.KnownReceivers", "the member's own list, compared as text"),
             entry("signer.cli.chain.KeyPush", "an answer from the terminal, compared as text"),
             entry("signer.cli.init.NewClusterCommand", "hands the bytes to ImportedKey"),
-            entry("signer.cli.chain.HorcruxChains", "the operator's config.yaml, with a limit, searched for four keys"),
+            entry(
+                    "signer.cli.keys.HorcruxConfiguration",
+                    "the operator's config.yaml, with a limit, searched for four keys"),
             entry("signer.cli.connection.TmkmsStateFiles", "hands the bytes to StateFile"),
             entry("signer.cli.state.GivenStateFiles", "hands the bytes to StateFile"),
             entry("signer.cli.TrainingRun", "a configuration that it has just written"),

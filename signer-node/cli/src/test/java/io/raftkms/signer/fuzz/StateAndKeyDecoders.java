@@ -57,9 +57,10 @@ final class StateAndKeyDecoders {
                         "protocol.files.HorcruxShardFile"),
                 Decoder.of(
                         "givenShares",
-                        "`data/given-shares/`",
+                        "`data/given-shares/`, `data/share-holders/`",
                         new ShareInputs(ScratchFile.DIRECTORY.resolve("share-records"))::record,
-                        "signer.signing.threshold.GivenShares"),
+                        "signer.signing.threshold.GivenShares",
+                        "signer.signing.threshold.Rosters"),
                 Decoder.of(
                         "bech32",
                         "addresses and keys of tmkms",

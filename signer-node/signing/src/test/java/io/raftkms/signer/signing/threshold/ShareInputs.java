@@ -53,13 +53,15 @@ public final class ShareInputs {
                 .get(ShareHolders.LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    /** As a file in {@code data/given-shares/}. */
+    /** As a file in {@code data/given-shares/}, and in {@code data/share-holders/}. */
     public synchronized void record(byte[] bytes) throws Exception {
         KeyId key = members().key;
         Path records = Files.createDirectories(directory.resolve("records"));
         Files.write(
                 records.resolve(Sha256.hex((key.publicKey().hex() + key.chainId()).getBytes(StandardCharsets.UTF_8))),
                 bytes);
+        Files.write(records.resolve(key.publicKey().hex()), bytes);
+        new Rosters(records, key.publicKey()).requireWritable();
         try (GivenShares given = new GivenShares(records)) {
             given.takeOver(key, new GivenShares.Positions(HeightRoundStep.endOf(1), Map.of()));
         }
