@@ -152,9 +152,14 @@ public final class ClusterView {
     /** Asks every other member; completes shortly after {@link #PEER_ANSWER} at the latest. */
     public CompletableFuture<ClusterReport> report() {
         GroupStatus group = member.status();
-        return askAll(group, this::facts, PeerCalls.FACTS, Nothing.NOTHING).thenApply(facts -> {
+        return askAndRemember(group, this::facts).thenApply(facts -> assemble(group, facts));
+    }
+
+    private CompletableFuture<Map<MemberId, Optional<MemberFacts>>> askAndRemember(
+            GroupStatus group, Supplier<MemberFacts> own) {
+        return askAll(group, own, PeerCalls.FACTS, Nothing.NOTHING).thenApply(facts -> {
             known = new PeerFacts(facts, System.nanoTime());
-            return assemble(group, facts);
+            return facts;
         });
     }
 
@@ -176,9 +181,11 @@ public final class ClusterView {
         PeerFacts last = known;
         boolean recent = System.nanoTime() - last.atNanos() < LONGEST_KNOWN.toNanos();
         Map<MemberId, Optional<MemberFacts>> facts = new HashMap<>(recent ? last.facts() : Map.of());
-        facts.put(member.self(), Optional.of(facts()));
-        askAgain();
-        return assemble(member.status(), facts);
+        MemberFacts own = facts();
+        facts.put(member.self(), Optional.of(own));
+        GroupStatus group = member.status();
+        askAgain(group, own);
+        return assemble(group, facts);
     }
 
     /** Why a vote on one of the chains would not be signed now, by the {@link #recent} report; else empty. */
@@ -187,9 +194,10 @@ public final class ClusterView {
         return report.ready() ? Optional.empty() : Optional.of(new NotReady(report.cause(), report.next()));
     }
 
-    private void askAgain() {
+    private void askAgain(GroupStatus group, MemberFacts own) {
         if (asking.compareAndSet(false, true)) {
-            report().whenComplete((report, failure) -> asking.set(false));
+            CompletableFuture<?> unused =
+                    askAndRemember(group, () -> own).whenComplete((facts, failure) -> asking.set(false));
         }
     }
 
