@@ -49,6 +49,9 @@ final class ChainUpdates implements AutoCloseable {
     private final ScheduledExecutorService ticks;
     private boolean closed;
 
+    /** Starts {@link #check}, which only a member with a defined key needs. Null before the start and after its use. */
+    private Runnable startCheck;
+
     ChainUpdates(KeyParts loaded, MemberParts parts, SignerMetrics metrics) {
         this.loaded = loaded;
         this.keys = loaded.keys();
@@ -62,11 +65,15 @@ final class ChainUpdates implements AutoCloseable {
     /** Call it after the links have started. It takes a thread of its own, because a change waits for files and links. */
     void start(OpenParts open) {
         open.add(this);
+        ScheduledExecutorService thread = open.addScheduler("chains");
+        synchronized (this) {
+            startCheck =
+                    () -> PeriodicCheck.start(thread, CHECK_INTERVAL, "the check for prepared chains", this::check);
+        }
         definitions.onChange(() -> update(false));
         loaded.pushed().onStored(() -> update(true));
         keys.current().facts().forEach(ChainUpdates::logFault);
         update(true);
-        PeriodicCheck.start(open.addScheduler("chains"), CHECK_INTERVAL, "the check for prepared chains", this::check);
     }
 
     /** Runs a reload, during which nothing else changes the chains. */
@@ -133,6 +140,10 @@ final class ChainUpdates implements AutoCloseable {
         List<LinkSettings> fresh = next.plan().only(next.plan().differing(before));
         awaitEnd(gone);
         keys.replace(next, ticks);
+        if (startCheck != null && !next.definedKeys().isEmpty()) {
+            startCheck.run();
+            startCheck = null;
+        }
         links.begin(fresh);
         metrics.removedChains(next.facts().stream()
                 .filter(DefinedChain::removed)
