@@ -297,15 +297,30 @@ final class RunningRaft {
                         member.failStop));
     }
 
-    private StalledLeader.Progress progress() {
+    private boolean anyFollowerIsAhead() {
+        long applied = division.getInfo().getLastAppliedIndex();
+        for (FollowerAppender appender : appenders.values()) {
+            if (appender.quicklyWritten() > applied) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long quicklyWrittenByMajority() {
         Set<MemberId> voters = view.voters();
-        long quickOthers = appenders.values().stream()
+        return appenders.values().stream()
                 .filter(one -> one.isRunning() && voters.contains(GroupLayout.memberId(one.getFollowerId())))
                 .map(FollowerAppender::quicklyWritten)
                 .sorted(Comparator.reverseOrder())
                 .skip(voters.size() / 2)
                 .findFirst()
                 .orElse(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    /** Runs twenty times a second, so it counts the voters only if the result can matter. */
+    private StalledLeader.Progress progress() {
+        long quickOthers = anyFollowerIsAhead() ? quicklyWrittenByMajority() : RaftLog.INVALID_LOG_INDEX;
         RaftLog log = division.getRaftLog();
         return new StalledLeader.Progress(
                 quickOthers,

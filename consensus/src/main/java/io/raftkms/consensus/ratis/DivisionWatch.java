@@ -85,7 +85,7 @@ public final class DivisionWatch implements Runnable {
             halt(
                     MessageCode.RAFT_START_FAILED,
                     "The log made this member a listener only after Raft had started; a restart applies that");
-        } else {
+        } else if (writerHangs(LEADER_HANGS)) {
             Duration limit = othersAreAhead.getAsBoolean() ? LEADER_HANGS : WRITER_HANGS;
             if (writerHangs(limit)) {
                 halt(

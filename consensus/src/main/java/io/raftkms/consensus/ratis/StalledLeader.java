@@ -48,7 +48,7 @@ public final class StalledLeader implements Runnable {
      * Log indexes of this member.
      *
      * @param quickOthers on a leader, the highest entry that a majority of the voters without it has written quickly;
-     *     otherwise -1
+     *     otherwise -1. May also be -1 if that entry is applied
      */
     public record Progress(long quickOthers, long fsynced, long committed, long applied) {
         /** Whether the next entry is not fsynced, or is committed but not applied: applying writes a file too. */
