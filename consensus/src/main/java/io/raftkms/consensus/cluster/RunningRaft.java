@@ -5,6 +5,7 @@ import io.raftkms.consensus.Leadership;
 import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.consensus.MemberSettings;
+import io.raftkms.consensus.Ticks;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.ratis.Acknowledgements;
 import io.raftkms.consensus.ratis.CommitNotices;
@@ -42,7 +43,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -256,9 +256,10 @@ final class RunningRaft {
 
         SnapshotInfo snapshot = stateMachine.getLatestSnapshot();
         long atStart = snapshot == null ? -1 : snapshot.getIndex();
-        ScheduledFuture<?> look = every(
-                timeouts.min().dividedBy(3),
-                () -> member.contact.applied(division.getInfo().getLastAppliedIndex(), atStart));
+        Runnable noteApplied = () -> member.contact.applied(division.getInfo().getLastAppliedIndex(), atStart);
+        long pause = timeouts.min().dividedBy(3).toNanos();
+        ScheduledFuture<?> look =
+                member.timer.scheduleWithFixedDelay(() -> guard(noteApplied), pause, pause, TimeUnit.NANOSECONDS);
         member.contact.firstCommit().thenRun(() -> look.cancel(false));
         member.contact.firstCommit().thenRun(patience::end);
         ElectionTimeoutMax.lengthen(division.properties(), timeouts.leaderless(), member.contact.firstCommit());
@@ -357,14 +358,17 @@ final class RunningRaft {
         lastGroup = now;
     }
 
-    private ScheduledFuture<?> every(Duration period, Runnable... tasks) {
-        return every(member.timer, period, tasks);
+    private void every(Duration period, Runnable... tasks) {
+        every(member.timer, period, tasks);
     }
 
     /** Runs all tasks one after the other at each tick; if one fails, the others still run. */
-    private ScheduledFuture<?> every(ScheduledExecutorService thread, Duration period, Runnable... tasks) {
-        return thread.scheduleWithFixedDelay(
-                () -> Stream.of(tasks).forEach(this::guard), period.toNanos(), period.toNanos(), TimeUnit.NANOSECONDS);
+    private void every(ScheduledExecutorService thread, Duration period, Runnable... tasks) {
+        Ticks.repeat(thread, period, period, () -> {
+            for (Runnable task : tasks) {
+                guard(task);
+            }
+        });
     }
 
     private void guard(Runnable task) {

@@ -1,8 +1,8 @@
 package io.raftkms.signer.service;
 
+import io.raftkms.consensus.Ticks;
 import java.time.Duration;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +26,7 @@ public final class PeriodicCheck {
      * Runs a check for the first time after the pause.
      *
      * @param scheduler shared by several checks, so that none of them may take long; not shut down here
-     * @param pause between the end of a run and the next one
+     * @param pause the longest time between the end of a run and the next one: see {@link Ticks}
      * @param name what failed, at the beginning of a sentence in the log
      */
     public static void start(ScheduledExecutorService scheduler, Duration pause, String name, Runnable check) {
@@ -46,7 +46,7 @@ public final class PeriodicCheck {
 
     private static void schedule(
             ScheduledExecutorService scheduler, Duration first, Duration pause, PeriodicCheck check) {
-        scheduler.scheduleWithFixedDelay(check::run, first.toMillis(), pause.toMillis(), TimeUnit.MILLISECONDS);
+        Ticks.repeat(scheduler, first, pause, check::run);
     }
 
     private void run() {
