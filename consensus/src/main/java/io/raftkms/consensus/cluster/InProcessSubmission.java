@@ -5,12 +5,15 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.consensus.ledger.Command;
 import io.raftkms.consensus.ledger.CommandCodec;
 import io.raftkms.consensus.ledger.Entry;
+import io.raftkms.consensus.ratis.FollowerAppender;
 import io.raftkms.consensus.ratis.GroupLayout;
 import io.raftkms.consensus.ratis.LedgerStateMachine;
 import io.raftkms.consensus.ratis.LedgerStateMachine.AppliedMessage;
 import io.raftkms.consensus.ratis.SubmittedMessage;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
@@ -56,6 +60,7 @@ final class InProcessSubmission {
 
     private final RaftClientAsynchronousProtocol entrance;
     private final LedgerStateMachine stateMachine;
+    private final Collection<FollowerAppender> appenders;
     private final RaftPeerId self;
     private final RaftGroupId group;
     private final Executor executor;
@@ -68,6 +73,7 @@ final class InProcessSubmission {
     private record PendingCommand(CompletableFuture<Submission> result, long until) {}
 
     /**
+     * @param appenders a view of the newest appender of each follower
      * @param executor completes the futures
      * @param timeout the time after which an outcome counts as unknown
      */
@@ -75,6 +81,7 @@ final class InProcessSubmission {
             RaftServer server,
             RaftServer.Division division,
             LedgerStateMachine stateMachine,
+            Collection<FollowerAppender> appenders,
             Executor executor,
             Duration timeout) {
         // In Ratis 3.3 the division itself accepts requests on the calling thread, which saves a thread switch. This is
@@ -87,6 +94,7 @@ final class InProcessSubmission {
             this.entrance = server;
         }
         this.stateMachine = stateMachine;
+        this.appenders = appenders;
         this.self = server.getId();
         this.group = division.getMemberId().getGroupId();
         this.executor = executor;
@@ -119,7 +127,8 @@ final class InProcessSubmission {
             return CompletableFuture.completedFuture(BEHIND);
         }
         SubmittedMessage message = new SubmittedMessage(entry);
-        CompletableFuture<RaftClientReply> reply = ask(message, RaftClientRequest.writeRequestType());
+        CompletableFuture<RaftClientReply> reply =
+                appendAndSend(() -> ask(message, RaftClientRequest.writeRequestType()));
         CompletableFuture<Submission> result = new CompletableFuture<>();
         open.add(new PendingCommand(result, System.nanoTime() + timeout.toNanos()));
         reply.whenComplete((done, failure) -> {
@@ -147,6 +156,16 @@ final class InProcessSubmission {
                                 "the ledger here may be old: " + (failure == null ? done.getException() : failure)));
         // With a lease, Ratis answers at once. A later answer comes on a thread that may hold its locks.
         return doubt.isDone() ? doubt : doubt.thenApplyAsync(Function.identity(), this::complete);
+    }
+
+    private CompletableFuture<RaftClientReply> appendAndSend(Supplier<CompletableFuture<RaftClientReply>> append) {
+        List<FollowerAppender> expecting = List.copyOf(appenders);
+        expecting.forEach(FollowerAppender::expectAppend);
+        try {
+            return append.get();
+        } finally {
+            expecting.forEach(FollowerAppender::sendAppended);
+        }
     }
 
     private CompletableFuture<RaftClientReply> ask(Message message, RaftClientRequest.Type type) {

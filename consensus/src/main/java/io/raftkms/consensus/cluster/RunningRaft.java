@@ -142,8 +142,8 @@ final class RunningRaft {
         Duration silent = settings.timeouts().max().multipliedBy(2);
         connections = new RaftConnections(server, division);
         transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, connections, silent);
-        submission =
-                new InProcessSubmission(server, division, stateMachine, member.calls, member.options.submitTimeout());
+        submission = new InProcessSubmission(
+                server, division, stateMachine, appenders.values(), member.calls, member.options.submitTimeout());
         changes = new GroupChanges(
                 server, member.layout.groupId(), settings.self(), view, this::leadership, member.clients, silent);
         notices = new CommitNotices(division);

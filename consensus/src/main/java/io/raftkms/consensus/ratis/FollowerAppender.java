@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -38,7 +39,10 @@ import org.slf4j.LoggerFactory;
  * Sends one follower the entries that it lacks, or a snapshot if the log no longer has them, and heartbeats. Uses the
  * same protocol as Ratis' own appender, with fewer steps: decision 0105.
  *
- * <p>One thread sends; answers arrive on network threads. The list of unanswered requests and the follower's next index
+ * <p>The appender has a thread that sends, but a new entry usually leaves {@link #sendAppended on the thread that appended
+ * it}. Answers arrive on network threads.
+ *
+ * <p>The list of unanswered requests and the follower's next index
  * change together under this object's monitor. The monitor is never held while sending or calling Ratis, and code that
  * may hold a lock of Ratis never acquires it.
  */
@@ -56,6 +60,12 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private final Unanswered unanswered;
     private final AtomicLong nextCallId = new AtomicLong();
     private final Semaphore due = new Semaphore(0);
+
+    /** Held while a request is built and sent, so that requests leave in order. Only the appender's thread waits for it. */
+    private final ReentrantLock sending = new ReentrantLock();
+
+    /** The thread that last called {@link #expectAppend} and will call {@link #sendAppended}; null if there is none. */
+    private volatile Thread appending;
 
     /** Null before the first message and after a failure. */
     private volatile AppendStreams streams;
@@ -111,8 +121,71 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 awaitWork(pause);
             }
         } finally {
-            Optional.ofNullable(streams).ifPresent(AppendStreams::finish);
+            finish();
         }
+    }
+
+    /** Once this thread has ended, Ratis lets the next leader change the log. No other thread may send from it then. */
+    private void finish() {
+        sending.lock();
+        try {
+            Optional.ofNullable(streams).ifPresent(AppendStreams::finish);
+        } finally {
+            sending.unlock();
+        }
+    }
+
+    /** The calling thread is about to append an entry. It must call {@link #sendAppended} afterwards, even if that fails. */
+    public void expectAppend() {
+        appending = Thread.currentThread();
+    }
+
+    /**
+     * Sends the newest entry on the calling thread if the follower has all others, which saves a thread switch. That entry
+     * is in memory, so this waits for neither disk nor network. Everything else is left to the appender's thread. The caller
+     * must hold no lock of Ratis.
+     */
+    public void sendAppended() {
+        appending = null;
+        if (!sending.tryLock()) {
+            wake();
+            return;
+        }
+        boolean done = false;
+        try {
+            done = !isRunning() || (sendNewest() && !shouldSendAppendEntries());
+        } catch (IOException | RuntimeException e) {
+            LOG.debug("an entry for {} is left to the appender's thread", getFollowerId(), e);
+        } finally {
+            sending.unlock();
+        }
+        if (!done) {
+            wake();
+        }
+    }
+
+    /** @return whether a request was sent */
+    private boolean sendNewest() throws IOException {
+        if (muted.getAsBoolean()
+                || getFollower().getErrorState().getErrorCountToDelay() > 0
+                || getLeaderState().isFollowerBootstrapping(getFollower())) {
+            return false;
+        }
+        AppendStreams open;
+        AppendEntriesRequestProto request;
+        synchronized (this) {
+            open = streams;
+            long newest = getRaftLog().getNextIndex() - 1;
+            boolean lacksOnlyNewest = getFollower().getNextIndex() == newest && followerHas(newest - 1);
+            if (open == null || !lacksOnlyNewest || unanswered.isFull() || !open.isReady(false)) {
+                return false;
+            }
+            request = nextRequest(false);
+        }
+        if (request != null) {
+            transmit(open, request);
+        }
+        return request != null;
     }
 
     /**
@@ -155,7 +228,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     /** Ratis calls this for every event. Wakes the sending thread only if there is something to send. */
     @Override
     public void notifyLogAppender() {
-        if (shouldSendAppendEntries()) {
+        if (!Thread.currentThread().equals(appending) && shouldSendAppendEntries()) {
             wake();
         }
     }
@@ -194,6 +267,15 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /** @return milliseconds to wait before the next attempt, unless a notification comes earlier */
     private long send() throws IOException, InterruptedException {
+        sending.lock();
+        try {
+            return sendWhatIsDue();
+        } finally {
+            sending.unlock();
+        }
+    }
+
+    private long sendWhatIsDue() throws IOException, InterruptedException {
         if (muted.getAsBoolean()) {
             return getServer().properties().minRpcTimeoutMs() / 2;
         }
@@ -209,11 +291,19 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 // The streams notify this object when they are ready.
                 return getServer().properties().minRpcTimeoutMs() / 2;
             }
-            request = newAppendEntriesRequest(nextCallId.getAndIncrement(), heartbeat);
-            if (request == null) {
-                // A heartbeat is almost due and must be sent first.
-                return 1;
-            }
+            request = nextRequest(heartbeat);
+        }
+        if (request == null) {
+            return 1;
+        }
+        transmit(open, request);
+        return shouldSendAppendEntries() ? 0 : getHeartbeatWaitTimeMs();
+    }
+
+    /** Builds a request and counts it as sent; null if a heartbeat is almost due and must be sent first. */
+    private synchronized AppendEntriesRequestProto nextRequest(boolean heartbeat) throws IOException {
+        AppendEntriesRequestProto request = newAppendEntriesRequest(nextCallId.getAndIncrement(), heartbeat);
+        if (request != null) {
             unanswered.add(request);
             if (request.hasPreviousLog() || !unanswered.hasEntries()) {
                 announcedCommit = Math.min(getFollower().getMatchIndex(), request.getLeaderCommit());
@@ -223,10 +313,13 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 getFollower().increaseNextIndex(request.getEntries(entries - 1).getIndex() + 1);
             }
         }
+        return request;
+    }
+
+    private void transmit(AppendStreams open, AppendEntriesRequestProto request) {
         resetHeartbeatTrigger();
         open.send(request);
         getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
-        return shouldSendAppendEntries() ? 0 : getHeartbeatWaitTimeMs();
     }
 
     private AppendStreams open() throws IOException {
