@@ -58,6 +58,10 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private final TimeDuration snapshotLimit;
     private final RetryPolicy pauses;
     private final Unanswered unanswered;
+
+    /** Ratis adds each member's addresses and commit index to a request. Followers use them only to delay a purge. */
+    private final boolean sendsCommitsOfAll;
+
     private final AtomicLong nextCallId = new AtomicLong();
     private final Semaphore due = new Semaphore(0);
 
@@ -97,6 +101,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         this.pauses = RetryPolicy.parse(
                 RaftServerConfigKeys.Log.Appender.retryPolicy(properties),
                 RaftServerConfigKeys.Log.Appender.RETRY_POLICY_KEY);
+        this.sendsCommitsOfAll = !RaftServerConfigKeys.Log.purgeUptoSnapshotIndex(properties);
         this.unanswered = new Unanswered(GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties));
     }
 
@@ -318,7 +323,10 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     private void transmit(AppendStreams open, AppendEntriesRequestProto request) {
         resetHeartbeatTrigger();
-        open.send(request);
+        open.send(
+                sendsCommitsOfAll
+                        ? request
+                        : request.toBuilder().clearCommitInfos().build());
         getFollower().updateLastRpcSendTime(request.getEntriesCount() == 0);
     }
 
