@@ -36,6 +36,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -136,7 +137,7 @@ final class RunningRaft {
                         "{}. Every member needs the new address in its raftkms.toml. If one cannot reach it, replace it:"
                                 + " raftkms cluster replace",
                         moved));
-        acknowledgements = new Acknowledgements(division, view::matchIndexes, member.hello);
+        acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
         member.hello.acknowledgements(acknowledgements::record);
         // A member that was not heard for longer than this counts as down.
         Duration silent = settings.timeouts().max().multipliedBy(2);
@@ -147,6 +148,19 @@ final class RunningRaft {
         changes = new GroupChanges(
                 server, member.layout.groupId(), settings.self(), view, this::leadership, member.clients, silent);
         notices = new CommitNotices(division);
+    }
+
+    /** As {@link DivisionView#matchIndexes}, but cheap enough for every signature. */
+    private Map<MemberId, Long> matchIndexes() {
+        Map<MemberId, Long> matched = new HashMap<>();
+        for (FollowerAppender appender : appenders.values()) {
+            if (appender.isRunning()) {
+                matched.put(
+                        GroupLayout.memberId(appender.getFollowerId()),
+                        appender.getFollower().getMatchIndex());
+            }
+        }
+        return matched;
     }
 
     private RaftServer server(RaftGate gate) throws MemberFaultException {
