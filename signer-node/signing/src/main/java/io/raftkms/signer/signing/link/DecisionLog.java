@@ -40,6 +40,11 @@ public final class DecisionLog implements LinkEvents {
     }
 
     @Override
+    public boolean followsSignature() {
+        return true;
+    }
+
+    @Override
     public void answered(
             LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {
         String verb = switch (outcome) {

@@ -251,7 +251,13 @@ final class Link implements ConnectionOwner {
             unsignedBefore = Optional.empty();
         }
         publish();
-        member.events().forEach(events -> events.answered(settings.id(), request, outcome, why, took));
+        for (LinkEvents events : member.events()) {
+            if (outcome == RequestOutcome.SIGNED && events.followsSignature() && !loop.isShuttingDown()) {
+                loop.execute(() -> events.answered(settings.id(), request, outcome, why, took));
+            } else {
+                events.answered(settings.id(), request, outcome, why, took);
+            }
+        }
         if (connection == current && makesWay.isPresent() && DecisionLog.isPrecommit(request)) {
             Reason because = makesWay.get();
             // The answer is only written after this method returns.

@@ -32,6 +32,11 @@ public interface LinkEvents extends PhaseTimes {
     default void answered(
             LinkId link, PrivvalRequest request, RequestOutcome outcome, Optional<Reason> why, Duration took) {}
 
+    /** Whether a link calls {@link #answered} for a signature only after it has sent it, so that the node need not wait. */
+    default boolean followsSignature() {
+        return false;
+    }
+
     default void ended(LinkId link, CloseReason ending, Reason reason) {}
 
     @Override
