@@ -20,7 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * How the nodes of a network talk to a signer. The defaults describe upstream CometBFT, and each fork overrides what
- * differs. To add a fork, write its file and add it to {@link #all}.
+ * differs. To add a fork, write its file and add it to {@code KnownNetworks}.
  *
  * <p>A network reads its nodes' messages into requests that say everything about the bytes to sign. Whatever it signs besides
  * votes and proposals is a {@link SignRawBytes}, and must pass its {@link #violation allow-list} (promise S8).
@@ -28,8 +28,7 @@ import java.util.function.Predicate;
 public interface Network {
     /** Upstream CometBFT first. */
     static List<Network> all() {
-        return List.of(
-                stock(), new Celestia(), new Berachain(), new Polygon(), new Greenfield(), new GnoLand(), new Sei());
+        return KnownNetworks.ALL;
     }
 
     /** Upstream CometBFT, which a chain without a setting is taken for. */
