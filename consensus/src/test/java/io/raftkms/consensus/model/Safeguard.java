@@ -97,9 +97,9 @@ enum Safeguard {
     OTHERS_OLDEST_KEPT,
 
     // Signature shares.
-    /** The leader adds its own share only after the entry is committed and applied. JointSigning. */
+    /** The leader adds its own share only after the entry is committed and applied. JointSignature. */
     OWN_SHARE_AFTER_COMMIT,
-    /** The leader adds its own share to a guess only when the node asks for that vote. JointSigning. */
+    /** The leader adds its own share to a guess only when the node asks for that vote. JointSignature. */
     OWN_SHARE_AFTER_REQUEST,
     /** A partner gives an early share only for an entry in its own log. ShareRule. */
     ENTRY_IN_PARTNERS_LOG,

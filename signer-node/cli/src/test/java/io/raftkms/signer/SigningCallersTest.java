@@ -36,7 +36,7 @@ class SigningCallersTest {
 
     @Test
     void onlyTheLeaderAndItsPartnersSignWithAShare() {
-        assertThat(callersOf(FrostSession.class, "sign")).containsExactly("JointSigning", "ShareGiving");
+        assertThat(callersOf(FrostSession.class, "sign")).containsExactly("JointSignature", "ShareGiving");
     }
 
     /** The files that call this method or refer to it, on the type or on a subtype. Calls within a subtype do not count. */

@@ -175,7 +175,7 @@ public final class VerifiedKey implements AutoCloseable {
 
     /**
      * As {@link ConsensusKey#sign}. The signature is verified on the thread of the key, and the outcome is noted before
-     * the caller gets it.
+     * the caller gets it. If members refuse their shares, a self-test decides whether the key is still usable.
      */
     public CompletableFuture<ByteString> sign(ByteString bytes, Duration deadline) {
         Optional<ByteString> ready = refusal.isEmpty() ? takeAhead(bytes) : Optional.empty();
@@ -195,7 +195,12 @@ public final class VerifiedKey implements AutoCloseable {
             boolean tooLong = fault != null
                     && !(fault instanceof BadSignatureException)
                     && bytes.size() > traits().largestMessage();
-            if (!tooShortToTell && !tooLong) {
+            // Members refuse some bytes by rule, such as one extension too many, and still sign all others.
+            boolean refused =
+                    key instanceof ThresholdKey && fault instanceof KeyUnusableException && !bytes.equals(SELF_TEST);
+            if (refused) {
+                CompletableFuture<Report> unusedReport = selfTest(traits().deadline());
+            } else if (!tooShortToTell && !tooLong) {
                 note(fault, asked);
             }
             if (fault == null) {

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * How far this member has applied the log. A follower learns of a commit after the leader, so it waits here before it
@@ -17,6 +18,8 @@ public final class AppliedIndex implements AppliedObserver {
 
     private final AppliedObserver next;
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<CompletableFuture<Void>> nextAdvance =
+            new AtomicReference<>(new CompletableFuture<>());
     private volatile long index = -1;
 
     /** @param next is notified of everything, too */
@@ -26,6 +29,11 @@ public final class AppliedIndex implements AppliedObserver {
 
     long get() {
         return index;
+    }
+
+    /** Completes on the thread that applies entries, with the next entry or snapshot. */
+    CompletableFuture<Void> nextAdvance() {
+        return nextAdvance.get();
     }
 
     /** Completes on the thread that applies entries, or fails with a timeout. */
@@ -61,6 +69,7 @@ public final class AppliedIndex implements AppliedObserver {
 
     private void advance(long applied) {
         index = applied;
+        nextAdvance.getAndSet(new CompletableFuture<>()).complete(null);
         release();
     }
 

@@ -4,41 +4,17 @@ import com.google.protobuf.ByteString;
 import io.raftkms.consensus.MemberId;
 import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
-import io.raftkms.protocol.threshold.FrostCommitment;
-import io.raftkms.protocol.threshold.FrostNonces;
-import io.raftkms.protocol.threshold.FrostSession;
 import io.raftkms.signer.signing.keys.ConsensusKey;
-import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.ShareKeyFile;
-import io.raftkms.signer.signing.threshold.CommitmentStock.Pair;
 import io.raftkms.signer.signing.threshold.Partners.Circle;
-import io.raftkms.signer.signing.threshold.ShareGiving.Drawn;
-import io.raftkms.signer.signing.threshold.ShareRule.Early;
-import io.raftkms.signer.signing.threshold.ShareRule.ShareRefusal;
 import io.raftkms.signer.signing.threshold.ThresholdKeys.Surroundings;
-import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Holding;
-import io.raftkms.signer.signing.threshold.wire.ShareWire.Reply;
-import io.raftkms.signer.signing.threshold.wire.ShareWire.Sign;
-import io.raftkms.signer.signing.threshold.wire.ShareWire.Subject;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,15 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 final class JointSigning {
     private static final Logger LOG = LoggerFactory.getLogger(JointSigning.class);
-
-    /** A signature that was begun ahead is dropped after this. Neither a request nor a guess lasts longer. */
-    private static final Duration AHEAD_LIFE = Duration.ofSeconds(4);
-    /** About the time that a signature needs to reach the node. New nonces would compete with it for the processors. */
-    private static final Duration REFILL_DELAY = Duration.ofMillis(2);
-    /** A second chance is for a partner that has only lost its nonces. */
-    private static final int TRIES_OF_A_PARTNER = 2;
-    /** After this time and two round trips, other partners are asked too. */
-    private static final Duration PATIENCE = Duration.ofMillis(25);
 
     private final ConsensusPublicKey key;
     private final Partners partners;
@@ -90,12 +57,16 @@ final class JointSigning {
     /** As {@link ConsensusKey#sign}. */
     CompletableFuture<ByteString> sign(
             ShareKeyFile own, ByteString bytes, Duration deadline, Predicate<ByteString> verifies) {
-        return signatures.finish(bytes, () -> new Signing(own, bytes), deadline, verifies);
+        return signatures.finish(bytes, () -> begin(own, bytes), deadline, verifies);
+    }
+
+    private JointSignature begin(ShareKeyFile own, ByteString bytes) {
+        return new JointSignature(this, partners, holders, stock, rule, around, own, bytes);
     }
 
     /** Asks partners for their signature shares of bytes whose entry is on its way to them. */
     void askAhead(ShareKeyFile own, ByteString bytes) {
-        signatures.beginAhead(bytes, () -> new Signing(own, bytes));
+        signatures.beginAhead(bytes, () -> begin(own, bytes));
     }
 
     /**
@@ -147,377 +118,5 @@ final class JointSigning {
             }
         }
         return obstacles;
-    }
-
-    /** One signature, with all its tries. */
-    final class Signing {
-        final CompletableFuture<ByteString> result = new CompletableFuture<>();
-
-        private final ShareKeyFile own;
-        private final ByteString bytes;
-        private final Subject subject;
-        /** Completes when the key is asked to sign, with the caller's check. This member gives no share before that. */
-        private final CompletableFuture<Predicate<ByteString>> asked = new CompletableFuture<>();
-
-        private final Set<MemberId> busy = new HashSet<>();
-        private final Map<MemberId, Integer> failures = new HashMap<>();
-        private final Set<String> reasons = new LinkedHashSet<>();
-        /** Is held while this member adds its share. */
-        private final Object completing = new Object();
-
-        private volatile long endNanos = around.nanoTime().getAsLong() + AHEAD_LIFE.toNanos();
-        private boolean triedEarly;
-        private boolean wantsTry = true;
-        private boolean askedAll;
-        /** Tries and questions that have not ended yet. */
-        private int open;
-
-        Signing(ShareKeyFile own, ByteString bytes) {
-            this.own = own;
-            this.bytes = bytes;
-            this.subject = ShareRule.subjectOf(bytes);
-        }
-
-        private Duration left() {
-            return Duration.ofNanos(endNanos - around.nanoTime().getAsLong());
-        }
-
-        boolean isOver() {
-            return result.isDone() || left().isNegative();
-        }
-
-        void beginAhead() {
-            run(this::goOn);
-        }
-
-        /** The caller may be the thread that applies the log, which must not wait for any of this. */
-        CompletableFuture<ByteString> finish(Duration deadline, Predicate<ByteString> verifies) {
-            endNanos = around.nanoTime().getAsLong() + deadline.toNanos();
-            CompletableFuture<?> unused = result.orTimeout(left().toNanos(), TimeUnit.NANOSECONDS);
-            run(() -> {
-                if (own.shares().isEmpty()) {
-                    throw new ShareRefusal(ShareStatus.noShare(around.member().self(), own));
-                }
-                asked.complete(verifies);
-                goOn();
-            });
-            return result;
-        }
-
-        private void run(Runnable step) {
-            try {
-                around.signing().execute(() -> runHere(step));
-            } catch (RejectedExecutionException closing) {
-                result.completeExceptionally(new KeyUnusableException("the key is closed"));
-            }
-        }
-
-        private void runHere(Runnable step) {
-            try {
-                step.run();
-            } catch (RuntimeException e) {
-                result.completeExceptionally(new KeyUnusableException(ShareRefusal.reason(e), e));
-            }
-        }
-
-        /** Begins a try if one is wanted and enough partners are free; fails if none will ever be. */
-        private void goOn() {
-            Runnable next;
-            synchronized (this) {
-                next = result.isDone() || !wantsTry ? () -> {} : choose(partners.circles(own.shares()));
-            }
-            next.run();
-        }
-
-        private Runnable choose(List<Circle> circles) {
-            long applied = around.applied().get();
-            boolean early = !asked.isDone() || rule.isGuessed(key, subject);
-            for (Circle circle : early && triedEarly ? List.<Circle>of() : circles) {
-                int needed = circle.own().threshold() - 1;
-                Stream<MemberId> able = ranked(circle.others().keySet(), applied)
-                        .filter(other -> !early || answersEarly(circle, other));
-                List<MemberId> chosen =
-                        circle.distinct(able).stream().limit(needed).toList();
-                if (chosen.size() == needed) {
-                    wantsTry = false;
-                    triedEarly = true;
-                    open++;
-                    busy.addAll(chosen);
-                    return () -> attempt(circle, chosen, early);
-                }
-            }
-            if (early) {
-                return asked.isDone() ? () -> goOnAfter(applied) : () -> {};
-            }
-            if (!askedAll) {
-                askedAll = true;
-                List<MemberId> others = partners.others();
-                open += others.size() + 1;
-                return () -> {
-                    others.forEach(other -> partners.ask(other).whenComplete((any, failure) -> run(this::ended)));
-                    ended();
-                };
-            }
-            if (open > 0) {
-                return () -> {};
-            }
-            reasons.addAll(obstacles(own));
-            String why = "a signature needs " + own.threshold() + " members with shares that fit ("
-                    + (reasons.isEmpty() ? "the cluster has fewer" : String.join("; ", reasons)) + ")";
-            return () -> result.completeExceptionally(new KeyUnusableException(why));
-        }
-
-        private boolean answersEarly(Circle circle, MemberId other) {
-            // Voters without a share could elect a leader that lacks the entry, and that needs a partner who is bound
-            // to it.
-            boolean allVotersHold = circle.others().size() + 1
-                    >= around.member().group().voters().size();
-            return (allVotersHold || holders.isLow(circle))
-                    && circle.others().get(other).getProofsCount() > 0
-                    && partners.trouble(other).isEmpty();
-        }
-
-        /** An entry makes a guess the mark as soon as the node has asked for it. Then every partner signs it. */
-        private void goOnAfter(long applied) {
-            CompletableFuture<Void> unused =
-                    around.applied().reached(applied + 1, left()).thenRun(() -> run(this::goOn));
-        }
-
-        private Stream<MemberId> ranked(Set<MemberId> fitting, long appliedIndex) {
-            record Ranked(MemberId id, boolean avoided, boolean lacksEntry, long roundTripNanos) {}
-            return fitting.stream()
-                    .filter(id -> !busy.contains(id) && failures.getOrDefault(id, 0) < TRIES_OF_A_PARTNER)
-                    .map(id -> new Ranked(
-                            id,
-                            failures.containsKey(id) || !partners.trouble(id).isEmpty(),
-                            !around.member().followerHas(id, appliedIndex),
-                            partners.roundTripNanos(id)))
-                    .sorted(Comparator.comparing(Ranked::avoided)
-                            .thenComparing(Ranked::lacksEntry)
-                            .thenComparingLong(Ranked::roundTripNanos))
-                    .map(Ranked::id);
-        }
-
-        private void ended() {
-            synchronized (this) {
-                open--;
-            }
-            goOn();
-        }
-
-        private void attempt(Circle circle, List<MemberId> chosen, boolean early) {
-            Try attempt = new Try(circle, chosen, early);
-            chosen.forEach(other -> attempt.await(other, stock.take(other, circle.own()), attempt::committed));
-            // The time of the commit is not the partners' fault, and a needless second try would slow a busy machine
-            // further.
-            CompletableFuture<Void> unused = asked.thenRun(() -> runHere(() -> limit(attempt, chosen)));
-        }
-
-        private void limit(Try attempt, List<MemberId> chosen) {
-            long farthest =
-                    chosen.stream().mapToLong(partners::roundTripNanos).max().orElseThrow();
-            Future<?> timer = around.signing()
-                    .schedule(() -> run(attempt::overdue), PATIENCE.toNanos() + 2 * farthest, TimeUnit.NANOSECONDS);
-            CompletableFuture<?> unused = result.whenComplete((signature, failure) -> timer.cancel(false));
-        }
-
-        /** One FROST session. Its fields are guarded by the monitor of its {@link Signing}. */
-        private final class Try {
-            private final Circle circle;
-            private final List<MemberId> chosen;
-            private final boolean early;
-            private final Map<MemberId, Pair> pairs = new HashMap<>();
-            private final Map<MemberId, ByteString> shares = new HashMap<>();
-            /** Those whose commitment or share this try waits for. */
-            private final Set<MemberId> awaited;
-            /** Made while the partners make theirs, and complete once the bytes are admitted here. */
-            private final CompletableFuture<FrostSession> session = new CompletableFuture<>();
-
-            /** Set before the session is complete. */
-            private FrostNonces nonces;
-
-            private boolean over;
-
-            Try(Circle circle, List<MemberId> chosen, boolean early) {
-                this.early = early;
-                this.circle = circle;
-                this.chosen = chosen;
-                this.awaited = new HashSet<>(chosen);
-            }
-
-            /** Goes on at once with an answer, on the thread that brings it: waking another one would take as long as the work. */
-            <T> void await(MemberId other, CompletableFuture<T> answer, BiConsumer<MemberId, T> then) {
-                CompletableFuture<?> unused = answer.whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        runHere(() -> then.accept(other, value));
-                    } else {
-                        run(() -> failed(other, failure));
-                    }
-                });
-            }
-
-            void committed(MemberId other, Pair pair) {
-                if (pair.theirs().index() != circle.others().get(other).getIndex()) {
-                    failed(other, new ShareRefusal(other.name() + ": it has another share now"));
-                    return;
-                }
-                boolean complete;
-                synchronized (Signing.this) {
-                    pairs.put(other, pair);
-                    complete = !over && pairs.size() == chosen.size();
-                    if (!complete) {
-                        awaited.remove(other);
-                        busy.remove(other);
-                    } else {
-                        awaited.addAll(chosen);
-                        busy.addAll(chosen);
-                    }
-                }
-                if (complete) {
-                    askForShares();
-                } else {
-                    goOn();
-                }
-            }
-
-            private void askForShares() {
-                nonces = ownNonces();
-                List<FrostCommitment> signers = new ArrayList<>(List.of(nonces.commitment()));
-                pairs.values().forEach(pair -> signers.add(pair.theirs()));
-                long appliedIndex = around.applied().get();
-                Sign.Builder sign = Sign.newBuilder()
-                        .setSubject(subject)
-                        .setEarly(early)
-                        .setExpected(subject.hasReserved() ? bytes : ByteString.EMPTY)
-                        .setAppliedIndex(appliedIndex)
-                        .setGeneration(circle.own().generation());
-                signers.forEach(one -> sign.putCommitments(one.index(), one.bytes()));
-                for (MemberId partner : chosen) {
-                    if (!early) {
-                        sign.setCommitTerm(around.member()
-                                .announceCommit(partner, appliedIndex)
-                                .orElse(0));
-                    }
-                    await(partner, partners.call(partner, Call.newBuilder().setSign(sign), left()), this::answered);
-                }
-                FrostSession joint = new FrostSession(key, signers, bytes);
-                boolean low = early && holders.isLow(circle);
-                CompletableFuture<Void> unused = asked.thenRun(() -> runHere(() -> {
-                    admit(low);
-                    session.complete(joint);
-                }));
-            }
-
-            /** Always by the applied ledger (promise S2), in which a guess of this member counts too. */
-            private void admit(boolean low) {
-                try {
-                    rule.admit(
-                            key,
-                            subject,
-                            Optional.of(new Early(
-                                    around.member().self(), around.member().ledger(), low)));
-                } catch (ShareRefusal refusal) {
-                    throw new ShareRefusal("this member gives no share: " + refusal.getMessage());
-                }
-            }
-
-            /** Those whose commitment the first partner has checked already, unless they are too old or of another share. */
-            private FrostNonces ownNonces() {
-                Drawn drawn = pairs.get(chosen.get(0)).own();
-                return drawn.isFresh(around.clock())
-                                && drawn.nonces().commitment().index()
-                                        == circle.own().index()
-                        ? drawn.nonces()
-                        : Drawn.now(circle.own(), around.random(), around.clock(), ByteString.EMPTY)
-                                .nonces();
-            }
-
-            void answered(MemberId other, Reply reply) {
-                boolean complete;
-                synchronized (Signing.this) {
-                    awaited.remove(other);
-                    busy.remove(other);
-                    shares.put(other, reply.getValue());
-                    complete = shares.size() == chosen.size();
-                }
-                if (complete) {
-                    CompletableFuture<?> unused = session.thenAccept(this::complete)
-                            .exceptionally(defect -> {
-                                result.completeExceptionally(
-                                        new KeyUnusableException(ShareRefusal.reason(defect), defect));
-                                return null;
-                            });
-                } else {
-                    goOn();
-                }
-            }
-
-            private void complete(FrostSession joint) {
-                synchronized (completing) {
-                    if (result.isDone()) {
-                        return;
-                    }
-                    List<ByteString> all = new ArrayList<>(shares.values());
-                    all.add(joint.sign(nonces, circle.own()));
-                    Optional<ByteString> signature = aggregate(joint, all);
-                    Optional<MemberId> culprit = signature.filter(asked.join()).isPresent()
-                            ? Optional.empty()
-                            : chosen.stream()
-                                    .filter(other -> !isRight(joint, other))
-                                    .findFirst();
-                    if (culprit.isPresent()) {
-                        LOG.warn(
-                                "member {} sent a wrong signature share",
-                                culprit.get().name());
-                        failed(culprit.get(), new ShareRefusal(culprit.get().name() + ": it sent a wrong share"));
-                        return;
-                    }
-                    // If it is wrong and no partner is to blame, the caller's own check raises the alarm.
-                    result.complete(signature.orElseThrow());
-                }
-                Future<?> unused =
-                        around.signing().schedule(() -> prepare(own), REFILL_DELAY.toNanos(), TimeUnit.NANOSECONDS);
-            }
-
-            private Optional<ByteString> aggregate(FrostSession joint, List<ByteString> all) {
-                try {
-                    return Optional.of(joint.aggregate(all));
-                } catch (IllegalArgumentException noScalar) {
-                    return Optional.empty();
-                }
-            }
-
-            private boolean isRight(FrostSession joint, MemberId other) {
-                return joint.verifies(pairs.get(other).theirs().index(), shares.get(other), circle.publicShare(other));
-            }
-
-            private void failed(MemberId other, Throwable failure) {
-                String reason = ShareRefusal.reason(failure);
-                partners.avoid(other, reason.replaceFirst("^[a-z0-9-]+: ", ""));
-                synchronized (Signing.this) {
-                    busy.removeAll(awaited);
-                    awaited.clear();
-                    // Only the first failure of a try counts: the next try may have used another lost commitment.
-                    failures.merge(other, early || over ? 0 : 1, Integer::sum);
-                    reasons.add(reason);
-                    // Also after a try that was overdue: this partner may be the only one, and is free again.
-                    wantsTry |= !over;
-                    open -= over ? 0 : 1;
-                    over = true;
-                }
-                goOn();
-            }
-
-            void overdue() {
-                synchronized (Signing.this) {
-                    if (over || result.isDone() || shares.size() == chosen.size()) {
-                        return;
-                    }
-                    awaited.forEach(other -> partners.slow(other));
-                    wantsTry = true;
-                }
-                goOn();
-            }
-        }
     }
 }

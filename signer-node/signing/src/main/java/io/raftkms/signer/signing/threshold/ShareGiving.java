@@ -177,9 +177,10 @@ final class ShareGiving {
         }
         // In this order, so that no entry is missed.
         CompletableFuture<Void> appended = member.nextAppend();
+        CompletableFuture<Void> advanced = applied.nextAdvance();
         Early early = terms.get();
         if (ShareRule.awaitsEntry(key, subject, early)) {
-            CompletableFuture<Void> unused = CompletableFuture.anyOf(appended, logged)
+            CompletableFuture<Void> unused = CompletableFuture.anyOf(appended, advanced, logged)
                     .thenRunAsync(() -> awaitEntry(key, subject, terms, logged), signing);
         } else {
             logged.complete(early);

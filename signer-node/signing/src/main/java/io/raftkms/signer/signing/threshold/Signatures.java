@@ -3,7 +3,6 @@ package io.raftkms.signer.signing.threshold;
 import com.google.protobuf.ByteString;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 import io.raftkms.protocol.signbytes.CanonicalMessage.CanonicalVote;
-import io.raftkms.signer.signing.threshold.JointSigning.Signing;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,7 +21,7 @@ final class Signatures {
     /** More than the ledger's reservations and their extensions, on a few chains. */
     private static final int REMEMBERED = 256;
 
-    private record Ahead(CanonicalMessage message, Signing signing) {}
+    private record Ahead(CanonicalMessage message, JointSignature signing) {}
 
     /** By the hash of the bytes, like {@link #ahead}. */
     private final Map<ByteString, CompletableFuture<ByteString>> remembered = new LinkedHashMap<>();
@@ -30,14 +29,15 @@ final class Signatures {
     private final Map<ByteString, Ahead> ahead = new HashMap<>();
 
     /** Begins a signature ahead, unless it is under way, or the ledger will answer with a vote that is under way. */
-    synchronized void beginAhead(ByteString bytes, Supplier<Signing> fresh) {
+    synchronized void beginAhead(ByteString bytes, Supplier<JointSignature> fresh) {
         CanonicalMessage message = CanonicalMessage.parse(bytes).orElseThrow();
         ByteString hash = GivenShares.sha256(bytes);
+        dropExpired();
         if (first(hash).isEmpty()
                 && !ahead.containsKey(hash)
                 && ahead.size() < REMEMBERED
                 && ahead.values().stream().noneMatch(one -> differInTimeOnly(one.message, message))) {
-            Signing signing = fresh.get();
+            JointSignature signing = fresh.get();
             ahead.put(hash, new Ahead(message, signing));
             signing.beginAhead();
         }
@@ -45,13 +45,13 @@ final class Signatures {
 
     /** The signature. Drops what was begun for other bytes at the same position, such as a guess that was returned. */
     CompletableFuture<ByteString> finish(
-            ByteString bytes, Supplier<Signing> fresh, Duration deadline, Predicate<ByteString> verifies) {
+            ByteString bytes, Supplier<JointSignature> fresh, Duration deadline, Predicate<ByteString> verifies) {
         Optional<CanonicalMessage> message = CanonicalMessage.parse(bytes);
         if (message.isEmpty()) {
             return fresh.get().finish(deadline, verifies);
         }
         ByteString hash = GivenShares.sha256(bytes);
-        Signing signing;
+        JointSignature signing;
         synchronized (this) {
             Optional<CompletableFuture<ByteString>> first = first(hash);
             if (first.isPresent()) {

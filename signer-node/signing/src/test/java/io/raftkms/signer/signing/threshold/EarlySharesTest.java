@@ -12,6 +12,8 @@ import io.raftkms.protocol.signbytes.SignBytes;
 import io.raftkms.protocol.signbytes.SignBytes.Vote;
 import io.raftkms.protocol.threshold.FrostNonces;
 import io.raftkms.protocol.threshold.PossessionProof;
+import io.raftkms.signer.signing.keys.KeyCondition;
+import io.raftkms.signer.signing.keys.VerifiedKey;
 import io.raftkms.signer.signing.leader.Requests;
 import io.raftkms.signer.signing.threshold.ShareHolders.Holder;
 import io.raftkms.signer.signing.threshold.wire.ShareWire.Call;
@@ -23,6 +25,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -313,5 +316,45 @@ class EarlySharesTest {
         assertSigns(a, bytes(BLOCK));
         assertThat(calls).noneMatch(call -> call.getSign().getEarly());
         assertThat(a.own.allowsGuesses()).isFalse();
+    }
+
+    @Test
+    void partnerThatAppliesTheEntryWithoutAnAppendAnswers() throws Exception {
+        start(2, 3);
+        CompletableFuture<String> refusal = refusalOfB(BLOCK, 1);
+
+        b.apply(members.reserve(BLOCK));
+
+        assertThat(refusal.join()).isEmpty();
+    }
+
+    @Test
+    void refusedBytesLeaveTheKeyUsable() throws Exception {
+        start(2, 3);
+        assertSigns(a, VerifiedKey.SELF_TEST);
+
+        assertThatThrownBy(a.sign(EXTENSION)::join).hasMessageContaining("no precommit");
+
+        assertThat(a.own.report().condition()).isEqualTo(KeyCondition.USABLE);
+    }
+
+    @Test
+    void partnersAreNotBoundEarlyWhileAVoterHasNoShare() throws Exception {
+        start(3, 4);
+        members.add("e");
+        members.introduce();
+        List<Call> calls = new CopyOnWriteArrayList<>();
+        members.network = (from, to, call, deliver) -> {
+            calls.add(call);
+            return deliver.get();
+        };
+        members.commit(guess());
+
+        assertThatThrownBy(a.own.sign(bytes(BLOCK), Duration.ofMillis(300))::join)
+                .isInstanceOf(CompletionException.class);
+        members.commit(members.reserve(BLOCK));
+
+        assertSigns(a, bytes(BLOCK));
+        assertThat(calls).noneMatch(call -> call.getSign().getEarly());
     }
 }

@@ -43,7 +43,7 @@ class NonceVariantsTest {
                 Arguments.of("answers after a resume", "ShareGiving", "drawn.isFresh(clock), \"its", "true, \"its"),
                 Arguments.of(
                         "leader tries twice with one pair",
-                        "JointSigning",
+                        "JointSignature",
                         "nonces = ownNonces()",
                         "nonces = FrostNonces.draw(circle.own(), " + SEEDED.formatted("subject.hashCode()")
                                 + ", 0, ByteString.EMPTY)"));
