@@ -42,9 +42,9 @@ import org.slf4j.LoggerFactory;
  * <p>The appender has a thread that sends, but a new entry usually leaves {@link #sendAppended on the thread that appended
  * it}. Answers arrive on network threads.
  *
- * <p>The list of unanswered requests and the follower's next index
- * change together under this object's monitor. The monitor is never held while sending or calling Ratis, and code that
- * may hold a lock of Ratis never acquires it.
+ * <p>The list of unanswered requests and the follower's next index change together under this object's monitor. Locks are
+ * taken in this order: {@link #sending}, the monitor, the read lock of the log. The monitor is never held while sending, and
+ * code that may hold a lock of Ratis never acquires it.
  */
 public final class FollowerAppender extends LogAppenderBase implements AppendStreams.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
@@ -187,10 +187,16 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
             request = nextRequest(false);
         }
-        if (request != null) {
-            transmit(open, request);
+        if (request == null) {
+            return false;
         }
-        return request != null;
+        try {
+            transmit(open, request);
+        } catch (RuntimeException e) {
+            // The request counts as sent, and only the end of its streams undoes that.
+            ended(open, Status.fromThrowable(e));
+        }
+        return true;
     }
 
     /**

@@ -114,7 +114,9 @@ public final class LeadershipLoop {
     private synchronized Decision decide(Event event) {
         long now = nanoTime.getAsLong();
         Map<Cause, Duration> sinceAsked = new EnumMap<>(Cause.class);
-        askedNanos.forEach((cause, nanos) -> sinceAsked.put(cause, Duration.ofNanos(now - nanos)));
+        // A tick can come a little early, and must not leave the question to the next one.
+        Duration slack = TICK.dividedBy(2);
+        askedNanos.forEach((cause, nanos) -> sinceAsked.put(cause, slack.plusNanos(now - nanos)));
         Facts facts = new Facts(
                 member.self(), member.leadership(), candidacy.against(), sinceAsked, placement.withoutNode(), awaited);
         Decision decision = LeadershipPolicy.decide(facts, event);
