@@ -9,6 +9,7 @@ import io.raftkms.signer.config.Section.Place;
 import io.raftkms.signer.config.Section.Table;
 import io.raftkms.signer.config.ValueTypes.HttpAddress;
 import io.raftkms.signer.config.ValueTypes.ValueType;
+import io.raftkms.signer.io.ExtraAuthorities;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,13 @@ public record ChainSettings(
                     + " reports missing votes, a halted chain, a validator outside the validator set, and signatures that"
                     + " this cluster did not make; docs/audit.md explains it. With a list, the leader asks every address"
                     + " for its height once a second and reads from the node that has the newest block.");
+    static final Key<Path> RPC_CA = Key.unset(
+            "rpc_ca",
+            ValueTypes.path(),
+            "only the CAs of this host",
+            "PEM file of CA certificates that are also trusted for the `https` addresses in `rpc`. An unusable file causes a"
+                    + " warning, and the member still signs.");
+
     static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.optional(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
@@ -131,6 +139,7 @@ public record ChainSettings(
                     ADDRESS_PREFIX,
                     GUESS_VOTES,
                     RPC,
+                    RPC_CA,
                     STOP_ON_FOREIGN_SIGNATURE,
                     IN_CLUSTER,
                     SIGN_EXTENSIONS,
@@ -184,6 +193,12 @@ public record ChainSettings(
             section.problem(
                     STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT, "needs rpc, to read commits from");
         }
+        if (section.has(RPC_CA) && !section.has(RPC)) {
+            section.problem(
+                    RPC_CA,
+                    MessageCode.CONFIGURATION_CONFLICT,
+                    "needs rpc; for a chain that the cluster defines, use --rpc-ca of `raftkms chain set`");
+        }
         section.read(ID).ifPresent(chain -> {
             Optional<Path> named = section.read(STATE_FILE);
             section.reading()
@@ -198,10 +213,20 @@ public record ChainSettings(
                 section.value(ID),
                 section.value(KEY_FORMAT),
                 section.value(SHARED_KEY),
-                section.read(RPC).map(addresses -> new CommitSettings(addresses, stops)),
+                section.read(RPC).map(addresses -> new CommitSettings(addresses, rpcAuthorities(section), stops)),
                 network,
                 section.value(GUESS_VOTES),
                 section.read(ADDRESS_PREFIX)));
+    }
+
+    /** A file that was not copied to a new host must stop neither the member nor a command such as {@code pause}. */
+    private static ExtraAuthorities rpcAuthorities(Section section) {
+        try {
+            return section.read(RPC_CA).map(ExtraAuthorities::read).orElse(ExtraAuthorities.NONE);
+        } catch (IllegalArgumentException e) {
+            section.probableMistake(RPC_CA, e.getMessage() + "; only the CAs of this host are trusted");
+            return ExtraAuthorities.NONE;
+        }
     }
 
     /** What {@code network} and {@code raw_bytes} of a table say. */
@@ -245,11 +270,17 @@ public record ChainSettings(
      * How the commits of a chain are read.
      *
      * @param addresses HTTP or HTTPS addresses of the RPC of the chain's nodes; at least one
+     * @param authorities the content of {@code rpc_ca}
      * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
      */
-    public record CommitSettings(List<URI> addresses, boolean stopOnForeignSignature) {
+    public record CommitSettings(List<URI> addresses, ExtraAuthorities authorities, boolean stopOnForeignSignature) {
         public CommitSettings {
             addresses = List.copyOf(addresses);
+        }
+
+        /** With only the CAs of the host. */
+        public CommitSettings(List<URI> addresses, boolean stopOnForeignSignature) {
+            this(addresses, ExtraAuthorities.NONE, stopOnForeignSignature);
         }
 
         /** With one address. */

@@ -9,6 +9,7 @@ import io.raftkms.signer.config.Section.Entry;
 import io.raftkms.signer.config.Section.Key;
 import io.raftkms.signer.config.Section.Reading;
 import io.raftkms.signer.config.Section.Table;
+import io.raftkms.signer.io.ExtraAuthorities;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -31,6 +32,8 @@ public final class ChainsFile {
     private static final Key<List<String>> RELAYS =
             addresses("relays", "The nodes that relays dial: NAME:PORT[,rpc=PORT|off].");
     private static final Key<List<String>> RPC = addresses("rpc", "RPC addresses.");
+    private static final Key<String> RPC_CA = Key.unset(
+            "rpc_ca", ValueTypes.secret(2 * ExtraAuthorities.LONGEST_PEM), "none", "CA certificates as PEM text.");
 
     private static final Table CHAIN_TABLE = new Table(
             "[[chain]]",
@@ -42,6 +45,7 @@ public final class ChainsFile {
                     VALIDATORS,
                     RELAYS,
                     RPC,
+                    RPC_CA,
                     ValidatorSettings.MAX_HEIGHT,
                     ChainSettings.SHARED_KEY,
                     ChainSettings.NETWORK,
@@ -68,6 +72,7 @@ public final class ChainsFile {
             List<String> validators,
             List<String> relays,
             List<String> rpc,
+            Optional<String> rpcCa,
             Optional<Long> maxHeight,
             boolean sharedKey,
             Optional<Network> network,
@@ -113,6 +118,7 @@ public final class ChainsFile {
                 section.read(VALIDATORS).orElse(List.of()),
                 section.read(RELAYS).orElse(List.of()),
                 section.read(RPC).orElse(List.of()),
+                section.read(RPC_CA),
                 section.read(ValidatorSettings.MAX_HEIGHT),
                 section.value(ChainSettings.SHARED_KEY),
                 network,

@@ -403,7 +403,7 @@ public sealed interface KeySettings {
         static final Key<Path> CA = Key.unset(
                 "ca",
                 ValueTypes.path(),
-                "the CAs that Java trusts",
+                "the CAs of this host",
                 "Certificate of the CA that issued the server's, in PEM.");
         static final Key<Path> CLIENT_CERT = Key.unset(
                 "client_cert",

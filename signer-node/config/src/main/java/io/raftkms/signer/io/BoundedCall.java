@@ -19,12 +19,15 @@ public final class BoundedCall {
     private BoundedCall() {}
 
     /**
-     * What all clients have in common; each adds its time to connect, TLS or proxy. Redirects are not followed, since
+     * What all clients have in common; each adds its time to connect, its own CAs or its proxy. Redirects are not followed, since
      * secrets would go with them. In HTTP/2, calls would share one connection, also for minutes after the network has lost
      * it.
      */
     public static HttpClient.Builder client() {
-        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).followRedirects(HttpClient.Redirect.NEVER);
+        return HttpClient.newBuilder()
+                .sslContext(ClientTls.context(ExtraAuthorities.NONE))
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER);
     }
 
     /**

@@ -241,7 +241,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                     MessageCode.DEFINITION_REFUSED,
                     present.id() + " exists with other settings",
                     "To change them, run: "
-                            + commandLine("chain set " + present.id() + ChainOptions.between(present, wanted)));
+                            + commandLine("chain set " + present.id() + settings.between(present, wanted)));
         }
         return present;
     }

@@ -239,6 +239,7 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
                 .validators(chain.validators())
                 .relays(chain.relays().stream().map(ChainOptions::relayNode).toList())
                 .rpc(chain.rpc())
+                .rpcCa(chain.rpcCa().orElse(null))
                 .maxHeight(chain.maxHeight().orElse(null))
                 .sharedKey(chain.sharedKey())
                 .network(chain.network())

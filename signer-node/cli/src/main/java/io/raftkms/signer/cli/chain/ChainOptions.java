@@ -4,6 +4,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.NetworkChoice;
+import io.raftkms.signer.cli.rpc.RpcCaOption;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
@@ -16,6 +17,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The settings of a chain as options, for {@code chain add} and {@code chain set}. An option that is left out changes nothing. */
@@ -54,6 +56,9 @@ final class ChainOptions {
                     + " several nodes.")
     private List<String> rpc;
 
+    @Mixin
+    private RpcCaOption rpcCa;
+
     @Option(names = "--max-height", paramLabel = "H", description = "Sign no height above H.")
     private Long maxHeight;
 
@@ -68,6 +73,9 @@ final class ChainOptions {
 
     @Option(names = "--no-rpc", description = "Use no RPC address.")
     private boolean noRpc;
+
+    @Option(names = "--no-rpc-ca", description = "Trust only the CAs of each member's host for RPC.")
+    private boolean noRpcCa;
 
     @Option(names = "--no-max-height", description = "Sign at every height.")
     private boolean noMaxHeight;
@@ -118,6 +126,8 @@ final class ChainOptions {
                 "--relay-rpc is 1 to 65535, not " + relayRpc);
         command.require(validators == null || !noValidator, "give either --validator or --no-validator");
         command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
+        command.require(!rpcCa.given() || !noRpcCa, "give either --rpc-ca or --no-rpc-ca");
+        rpcCa.read(command);
         command.require(maxHeight == null || !noMaxHeight, "give either --max-height or --no-max-height");
         command.require(
                 !noNetwork || (network == null && !Boolean.TRUE.equals(rawBytes)),
@@ -131,6 +141,8 @@ final class ChainOptions {
                 || noRelayRpc
                 || noValidator
                 || noRpc
+                || noRpcCa
+                || rpcCa.given()
                 || noMaxHeight
                 || noNetwork
                 || noAddressPrefix
@@ -197,6 +209,7 @@ final class ChainOptions {
                 .relays(relayNodes)
                 .validators(directNodes)
                 .rpc(rpc == null && !noRpc ? chain.rpc() : orEmpty(rpc))
+                .rpcCa(rpcCa.given() || noRpcCa ? rpcCa.authorities().pem() : chain.rpcCa())
                 .maxHeight(maxHeight == null && !noMaxHeight ? chain.maxHeight() : maxHeight)
                 .sharedKey(shared)
                 .network(networkOf(chain))
@@ -240,12 +253,13 @@ final class ChainOptions {
         return noNetwork || (Boolean.FALSE.equals(rawBytes) && present.equals(Optional.of(Network.ofRawBytes())));
     }
 
-    /** The options of {@code chain set} that turn one definition into the other, each with a space before it. */
-    static String between(ChainDefinition from, ChainDefinition to) {
+    /** The options of {@code chain set} that turn a definition into what {@link #applyTo} made of it, each with a space before it. */
+    String between(ChainDefinition from, ChainDefinition to) {
         String options = listOption("relay", ChainText.relays(from), ChainText.relays(to))
                 + (needsUsualRpc(from, to) ? " --relay-rpc " + RelayNode.USUAL_RPC : "")
                 + listOption("validator", from.validators(), to.validators())
                 + listOption("rpc", from.rpc(), to.rpc())
+                + (noRpcCa ? " --no-rpc-ca" : rpcCa.arguments())
                 + listOption(
                         "max-height",
                         Stream.ofNullable(from.maxHeight()).toList(),

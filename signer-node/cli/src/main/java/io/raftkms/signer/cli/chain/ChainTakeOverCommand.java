@@ -28,6 +28,7 @@ import io.raftkms.signer.service.api.KeyReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -146,6 +147,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         require(height == null || withoutFile, "--height goes with neither --state nor --new-chain");
         require(height == null || height >= 1, "--height is 1 or more, not " + height);
         require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        watch.check(this);
         require(!watch.watches() || !stateFiles.isEmpty(), "--watch-blocks needs --state");
     }
 
@@ -337,7 +339,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     /** The leader reads a chain's own sources at once, so a relay could confirm the mark before the given node is asked. */
     private void requireNoRelayBesideGivenNodes(MemberConnection connection) {
         if (!watch.addresses().isEmpty()
-                && ChainReading.of(connection, id, List.of(), environment.clock(), this::say)
+                && ChainReading.of(connection, id, RpcAddresses.NONE, environment.clock(), this::say)
                         .sources()
                         .usesRelays()) {
             throw refused(

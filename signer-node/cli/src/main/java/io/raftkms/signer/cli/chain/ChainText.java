@@ -1,10 +1,12 @@
 package io.raftkms.signer.cli.chain;
 
 import io.raftkms.consensus.names.SocketAddressText;
+import io.raftkms.consensus.tls.MemberCertificates.CertificateFacts;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.signing.link.ValidatorAddress;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +27,13 @@ final class ChainText {
 
     /** The lines of the chain's {@code [[chain]]} table, without the settings that have their default. */
     static List<String> toml(ChainDefinition chain) {
+        return lines(chain, pem -> "'''\n" + pem + "'''").stream()
+                .flatMap(String::lines)
+                .toList();
+    }
+
+    /** @param certificates writes the value of {@code rpc_ca} */
+    private static List<String> lines(ChainDefinition chain, UnaryOperator<String> certificates) {
         List<String> lines = new ArrayList<>();
         lines.add("id = " + quoted(chain.id()));
         lines.add("public_key = " + quoted(chain.publicKey()));
@@ -33,6 +43,9 @@ final class ChainText {
         addList(lines, "validators", chain.validators());
         addList(lines, "relays", relays(chain));
         addList(lines, "rpc", chain.rpc());
+        if (chain.rpcCa() != null) {
+            lines.add("rpc_ca = " + certificates.apply(chain.rpcCa()));
+        }
         if (chain.maxHeight() != null) {
             lines.add("max_height = " + quoted(chain.maxHeight().toString()));
         }
@@ -52,12 +65,18 @@ final class ChainText {
      * @param before null for a new chain
      */
     static List<String> difference(ChainDefinition before, ChainDefinition after) {
-        List<String> old = before == null ? List.of() : toml(before);
-        List<String> now = toml(after);
+        List<String> old = before == null ? List.of() : lines(before, ChainText::fingerprints);
+        List<String> now = lines(after, ChainText::fingerprints);
         return Stream.concat(
                         old.stream().filter(line -> !now.contains(line)).map(line -> "- " + line),
                         now.stream().filter(line -> !old.contains(line)).map(line -> "+ " + line))
                 .toList();
+    }
+
+    private static String fingerprints(String pem) {
+        return ExtraAuthorities.ofPem(pem).certificates().stream()
+                .map(one -> "SHA-256 " + CertificateFacts.of(one).fingerprint())
+                .collect(Collectors.joining(", "));
     }
 
     /** Each as {@link RelayNode#text}. */

@@ -24,6 +24,7 @@ record IncomingChain(
 
     /** The settings of a chain of which only the nodes are known. */
     static FileChain withNodes(String id, List<String> nodes) {
-        return new FileChain(id, 1, nodes, List.of(), List.of(), nodes.size() > 1, false, false, false, null, null);
+        return new FileChain(
+                id, 1, nodes, List.of(), List.of(), nodes.size() > 1, false, false, false, null, null, null);
     }
 }

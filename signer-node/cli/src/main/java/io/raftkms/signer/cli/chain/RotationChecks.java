@@ -15,6 +15,7 @@ import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
 import io.raftkms.signer.service.rpc.Commit;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.service.rpc.ValidatorSet;
 import java.io.IOException;
 import java.time.Clock;
@@ -83,16 +84,17 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         String present = ConsensusAddress.of(chain.key().publicKey()).hex();
         Optional<String> why;
         try {
-            why = ChainReading.of(connection, chain.id(), List.of(), clock, say).require(rpc -> {
-                Commit commit = rpc.commit(rpc.current().height());
-                ValidatorSet validators = rpc.validators(commit);
-                if (commit.signers().contains(address)) {
-                    return Optional.of("has signed block " + commit.height() + " of " + chain.id());
-                }
-                return validators.contains(address) && validators.contains(present)
-                        ? Optional.of("belongs to another validator of " + chain.id())
-                        : Optional.empty();
-            });
+            why = ChainReading.of(connection, chain.id(), RpcAddresses.NONE, clock, say)
+                    .require(rpc -> {
+                        Commit commit = rpc.commit(rpc.current().height());
+                        ValidatorSet validators = rpc.validators(commit);
+                        if (commit.signers().contains(address)) {
+                            return Optional.of("has signed block " + commit.height() + " of " + chain.id());
+                        }
+                        return validators.contains(address) && validators.contains(present)
+                                ? Optional.of("belongs to another validator of " + chain.id())
+                                : Optional.empty();
+                    });
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,

@@ -19,10 +19,10 @@ import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.LinkFacts;
 import io.raftkms.signer.service.report.RelayReport;
 import io.raftkms.signer.service.rpc.ChainSignatures;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.signing.link.LinkState;
 import io.raftkms.signer.signing.reason.PositionText;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
@@ -60,7 +60,7 @@ final class TakeOverProgress {
     private final MemberConnection connection;
     private final KeyId key;
     private final ChainReading chain;
-    private final List<String> givenRpc;
+    private final RpcAddresses givenRpc;
     private final List<String> nodeSetup;
     private final Consumer<String> say;
     private final Set<String> said = new HashSet<>();
@@ -89,13 +89,13 @@ final class TakeOverProgress {
             MemberConnection connection,
             KeyId key,
             ChainReading chain,
-            List<URI> givenRpc,
+            RpcAddresses givenRpc,
             List<String> nodeSetup,
             Consumer<String> say) {
         this.connection = connection;
         this.key = key;
         this.chain = chain;
-        this.givenRpc = givenRpc.stream().map(URI::toString).toList();
+        this.givenRpc = givenRpc;
         this.nodeSetup = nodeSetup;
         this.say = say;
     }
@@ -259,7 +259,11 @@ final class TakeOverProgress {
         try {
             ConfirmReport answer = connection.call(
                     AdminRoute.CONFIRM,
-                    new ConfirmRequest(key.chainId(), key.publicKey().hex(), givenRpc));
+                    new ConfirmRequest(
+                            key.chainId(),
+                            key.publicKey().hex(),
+                            givenRpc.texts(),
+                            givenRpc.authorities().pem()));
             once(answer.confirmed() ? "mark confirmed" : "waiting: " + answer.waiting());
         } catch (CommandException failed) {
             if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {

@@ -164,6 +164,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 margin >= 1 && margin <= Floors.MAX_MARGIN,
                 "--margin is 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
         List<OldMember> named = namedMembers();
+        watch.check(this);
         require(!watch.watches() || !chainWaits, "a halted chain makes no blocks for --watch-blocks");
         require(!chainWaits || !watch.addresses().isEmpty(), "--chain-waits needs --rpc");
         require(chainHeight == null || chainHeight >= 1, "--chain-height is 1 or more, not " + chainHeight);
@@ -545,7 +546,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 + (chainId == null ? "ID, for each chain; step 3 prints these lines" : Text.shellWord(chainId)));
         if (chainWaits) {
             out.println("  7. raftkms state raise -c HOME/raftkms.toml --chain-id " + Text.shellWord(chainId)
-                    + " --rpc " + Text.shellWord(watch.addresses().get(0)) + " --chain-waits");
+                    + watch.firstNodeArguments() + " --chain-waits");
             out.println("  8. Restart the validator node.");
         }
         out.println("Keep " + file + ": it records who confirmed that each old member is destroyed or fenced.");
@@ -566,6 +567,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                             : " (threshold " + chain.threshold() + ", unless it was reshared since)")
                     + "; dials " + String.join(", ", ChainChanges.nodes(chain))
                     + (chain.rpc().isEmpty() ? "" : "; reads " + String.join(", ", chain.rpc()))
+                    + (chain.rpcCa() == null ? "" : "; has an rpc_ca")
                     + (hasFloor
                             ? ""
                             : "; it was only prepared. If it was taken over after the sources were made, its old"

@@ -16,9 +16,9 @@ import io.raftkms.signer.service.definitions.AcceptedDefinitions;
 import io.raftkms.signer.service.definitions.DefinedChains;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.RelayedRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.service.rpc.RpcReply;
 import java.io.IOException;
-import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
@@ -43,8 +43,12 @@ public final class ChainReading {
     private final Consumer<String> say;
 
     /** @param say prints a line for the operator */
-    public ChainReading(String chainId, List<URI> addresses, Clock clock, Consumer<String> say) {
-        this(new RpcSources(chainId, addresses, List.of(), false), RelayedRpc.NONE, clock, say);
+    public ChainReading(String chainId, RpcAddresses given, Clock clock, Consumer<String> say) {
+        this(
+                new RpcSources(chainId, given.addresses(), given.authorities(), List.of(), false),
+                RelayedRpc.NONE,
+                clock,
+                say);
     }
 
     private ChainReading(RpcSources sources, RelayedRpc relays, Clock clock, Consumer<String> say) {
@@ -63,7 +67,7 @@ public final class ChainReading {
      * any, from the nodes behind the chain's relays, which the member asks.
      */
     public static ChainReading of(
-            MemberConnection member, String chainId, List<URI> given, Clock clock, Consumer<String> say) {
+            MemberConnection member, String chainId, RpcAddresses given, Clock clock, Consumer<String> say) {
         Configuration file = member.configuration();
         Map<String, ChainDefinition> defined = AcceptedDefinitions.read(new DataDirectory(file.dataDirectory()))
                 .chains();
@@ -95,7 +99,7 @@ public final class ChainReading {
     }
 
     public ChainReading withoutAddresses() {
-        return new ChainReading("", List.of(), clock, say);
+        return new ChainReading("", RpcAddresses.NONE, clock, say);
     }
 
     /** Whether there is anything to read from. Only a read shows whether it works. */

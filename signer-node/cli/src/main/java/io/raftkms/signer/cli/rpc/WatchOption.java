@@ -7,10 +7,12 @@ import io.raftkms.protocol.ConsensusPublicKey;
 import io.raftkms.protocol.files.ConsensusAddress;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
+import io.raftkms.signer.cli.console.BaseCommand;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.rpc.NodeRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -51,8 +54,16 @@ public final class WatchOption {
                     + " against. Repeat it, so that one node may fail.")
     private List<URI> rpc = List.of();
 
-    public List<URI> addresses() {
-        return rpc;
+    @Mixin
+    private RpcCaOption ca;
+
+    /** Reads the file of {@code --rpc-ca}. A command calls this first. */
+    public void check(BaseCommand caller) {
+        ca.readFor(caller, rpc);
+    }
+
+    public RpcAddresses addresses() {
+        return new RpcAddresses(rpc, ca.authorities());
     }
 
     /** Whether the operator asked for a watch. */
@@ -154,12 +165,19 @@ public final class WatchOption {
     /** The same options as command line arguments, to run the command on another member. */
     public String arguments() {
         String nodes = rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
-        return (watches() ? " --watch-blocks " + blocks : "") + nodes;
+        return (watches() ? " --watch-blocks " + blocks : "") + nodes + ca.arguments();
+    }
+
+    /** The arguments that name only the first node. */
+    public String firstNodeArguments() {
+        return " --rpc " + Text.shellWord(rpc.get(0)) + ca.arguments();
     }
 
     private List<NodeRpc> nodes() {
         try {
-            return rpc.stream().map(NodeRpc::new).toList();
+            return rpc.stream()
+                    .map(address -> new NodeRpc(address, ca.authorities(), NodeRpc.CALL))
+                    .toList();
         } catch (IllegalArgumentException e) {
             throw usage("--rpc: " + e.getMessage());
         }

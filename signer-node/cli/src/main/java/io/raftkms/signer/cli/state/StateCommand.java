@@ -41,6 +41,7 @@ import io.raftkms.signer.service.api.RecoverReport;
 import io.raftkms.signer.service.api.RecoverRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.definitions.DefinedChains;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.Console;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -201,7 +202,7 @@ public final class StateCommand extends CommandGroup {
         private void warnIfHalted(MemberConnection connection) {
             if (start.floor != null) {
                 Floor floor = start.floor;
-                ChainReading.of(connection, key.chainId(), List.of(), environment.clock(), this::say)
+                ChainReading.of(connection, key.chainId(), RpcAddresses.NONE, environment.clock(), this::say)
                         .warnIfHaltedBelow(
                                 LedgerCommands.usage(
                                         () -> LedgerCommands.position(floor.height, floor.round, floor.step)),

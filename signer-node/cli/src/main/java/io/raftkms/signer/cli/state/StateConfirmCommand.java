@@ -7,6 +7,7 @@ import io.raftkms.signer.cli.connection.MemberConnection;
 import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
+import io.raftkms.signer.cli.rpc.RpcCaOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.api.ConfirmReport;
@@ -47,6 +48,9 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
                     + " reach it. Use a node that you trust. May be repeated.")
     private List<String> rpc = List.of();
 
+    @Mixin
+    private RpcCaOption rpcCa;
+
     @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait at most about this long; 60 unless given.")
     private int seconds = 60;
 
@@ -57,6 +61,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
     @Override
     protected void check(Configuration configuration) {
         require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        rpcCa.readFor(this, rpc);
         key.requireConfigured(configuration);
     }
 
@@ -67,7 +72,13 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
         String said = "";
         while (true) {
             ConfirmReport report = connection.onLeader(
-                    AdminRoute.CONFIRM, new ConfirmRequest(key.chainId(), key.publicKey(), rpc), this::line);
+                    AdminRoute.CONFIRM,
+                    new ConfirmRequest(
+                            key.chainId(),
+                            key.publicKey(),
+                            rpc,
+                            rpcCa.authorities().pem()),
+                    this::line);
             if (report.confirmed()) {
                 return report;
             }
@@ -85,7 +96,8 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
 
     private String line(String file) {
         return "raftkms state confirm -c " + file + key.arguments()
-                + rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining());
+                + rpc.stream().map(url -> " --rpc " + Text.shellWord(url)).collect(Collectors.joining())
+                + rpcCa.arguments();
     }
 
     @Override

@@ -16,7 +16,7 @@ import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
 import io.raftkms.signer.service.api.EnrolmentReport;
 import io.raftkms.signer.service.calls.AdminRoute;
-import java.net.URI;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -91,6 +91,7 @@ final class StateImportCommand extends BaseCommand {
 
     @Override
     public Integer call() {
+        watch.check(this);
         require(
                 !watch.watches() || !raise,
                 "--raise cannot be combined with a watch: a key that already signs here appears in every block");
@@ -122,10 +123,15 @@ final class StateImportCommand extends BaseCommand {
         if (watch.addresses().isEmpty()) {
             return report;
         }
-        List<String> addresses = watch.addresses().stream().map(URI::toString).toList();
+        RpcAddresses given = watch.addresses();
         try {
             ConfirmReport answer = connection.call(
-                    AdminRoute.CONFIRM, new ConfirmRequest(report.chainId(), report.publicKey(), addresses));
+                    AdminRoute.CONFIRM,
+                    new ConfirmRequest(
+                            report.chainId(),
+                            report.publicKey(),
+                            given.texts(),
+                            given.authorities().pem()));
             say(
                     answer.confirmed()
                             ? "The chain has confirmed the mark."

@@ -10,6 +10,7 @@ import io.raftkms.signer.cli.console.Environment;
 import io.raftkms.signer.cli.console.ExitHelp;
 import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.rpc.ChainReading;
+import io.raftkms.signer.cli.rpc.RpcCaOption;
 import io.raftkms.signer.cli.state.StateCommand.KeyOption;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.service.admin.LedgerCommands;
@@ -19,6 +20,7 @@ import io.raftkms.signer.service.api.RaiseRequest;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.report.ClusterReport;
 import io.raftkms.signer.service.report.MemberFacts;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.PrintWriter;
 import java.net.URI;
 import java.util.List;
@@ -70,6 +72,9 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
             description = "Also read the chain from this RPC address, such as http://HOST:26657. May be repeated.")
     private List<URI> rpc = List.of();
 
+    @Mixin
+    private RpcCaOption rpcCa;
+
     StateRaiseCommand(Environment environment) {
         super(environment);
     }
@@ -79,12 +84,14 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
         require(height != null || chainWaits.given(), "give --height, or --chain-waits if the chain is halted");
         require((round == null) == (step == null), "--round and --step go together");
         require(round == null || height != null, "--round and --step need --height");
+        rpcCa.readFor(this, rpc);
         key.requireConfigured(configuration);
     }
 
     @Override
     protected MarkReport ask(MemberConnection connection) {
-        ChainReading chain = ChainReading.of(connection, key.chainId(), rpc, environment.clock(), this::say);
+        ChainReading chain = ChainReading.of(
+                connection, key.chainId(), new RpcAddresses(rpc, rpcCa.authorities()), environment.clock(), this::say);
         Optional<KeyReport> enrolled = key.in(connection.ledger());
         if (chainWaits.given()) {
             WaitingChain waiting = new WaitingChain(connection, key, chainWaits, chain, this::say);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.FakeNode;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class HaltedChainTest {
         node.fail("/consensus_state");
         List<String> said = new ArrayList<>();
 
-        new ChainReading(CHAIN, List.of(node.uri()), after(0), said::add)
+        new ChainReading(CHAIN, RpcAddresses.of(node.uri()), after(0), said::add)
                 .warnIfHaltedBelow(HeightRoundStep.endOf(110), Optional.empty(), "Wait.");
 
         assertThat(said)
@@ -82,9 +83,9 @@ class HaltedChainTest {
     void haltIsFoundOnceTheNewestBlockIsLate() {
         node.times(100, FakeNode.GENESIS.plusSeconds(100), Duration.ofMillis(1));
 
-        assertThat(new ChainReading(CHAIN, List.of(node.uri()), after(0), line -> {}).halt())
+        assertThat(new ChainReading(CHAIN, RpcAddresses.of(node.uri()), after(0), line -> {}).halt())
                 .isEmpty();
-        assertThat(new ChainReading(CHAIN, List.of(node.uri()), after(1000), line -> {}).halt())
+        assertThat(new ChainReading(CHAIN, RpcAddresses.of(node.uri()), after(1000), line -> {}).halt())
                 .contains("chain chain-1 is halted at height 101");
     }
 

@@ -3,6 +3,7 @@ package io.raftkms.signer.devices.cloud;
 import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.privval.PrintableText;
+import io.raftkms.signer.io.NoTrustStoreException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.net.ConnectException;
 import java.net.SocketTimeoutException;
@@ -179,7 +180,9 @@ final class AwsFaults {
             return "is out of reach: no connection to " + host + "; check network, firewall and endpoint";
         }
         if (has(failure, SSLException.class)) {
-            return "is out of reach: " + host + " has no TLS certificate that this host trusts";
+            return "is out of reach: "
+                    + NoTrustStoreException.reasonOf(failure)
+                            .orElse(host + " has no TLS certificate that this host trusts");
         }
         return "is out of reach: " + reason(failure);
     }

@@ -9,6 +9,7 @@ import io.raftkms.consensus.PlainCause;
 import io.raftkms.protocol.privval.PrintableText;
 import io.raftkms.signer.io.BoundedCall;
 import io.raftkms.signer.io.Json;
+import io.raftkms.signer.io.NoTrustStoreException;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import java.io.IOException;
 import java.net.URI;
@@ -189,8 +190,10 @@ final class GcpService {
                 refused = true;
                 // Without the text of the library, which can repeat what was sent and answered.
                 throw new KeyUnusableException(
-                        "Google Cloud KMS: there is no access token for these credentials; check that"
-                                + " the key of the service account still exists, and the clock of this host");
+                        "Google Cloud KMS: there is no access token for these credentials; "
+                                + NoTrustStoreException.reasonOf(e)
+                                        .orElse(
+                                                "check that the key of the service account still exists, and the clock of this host"));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new KeyUnusableException("Google Cloud KMS: interrupted while waiting for an access token");

@@ -74,11 +74,10 @@ final class VaultServer {
         if (http != null && wanted.equals(trust)) {
             return;
         }
-        HttpClient.Builder builder = BoundedCall.client().connectTimeout(CONNECT);
-        if (wanted.isConfigured()) {
-            builder.sslContext(wanted.context());
-        }
-        http = builder.build();
+        http = BoundedCall.client()
+                .connectTimeout(CONNECT)
+                .sslContext(wanted.context())
+                .build();
         trust = wanted;
         accepted = false;
     }

@@ -4,6 +4,7 @@ import io.raftkms.consensus.MemberFaultException;
 import io.raftkms.consensus.tls.PemFiles;
 import io.raftkms.protocol.files.FileKind;
 import io.raftkms.signer.config.KeySettings.VaultSettings;
+import io.raftkms.signer.io.ClientTls;
 import io.raftkms.signer.signing.keys.KeyUnusableException;
 import io.raftkms.signer.signing.keys.SecretFile;
 import java.io.IOException;
@@ -21,13 +22,11 @@ import java.util.Optional;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
-import javax.net.ssl.TrustManagerFactory;
 
 /**
  * How a server and this member identify themselves to each other, from PEM files.
  *
- * @param authorities the server's certificate must be issued by one of them; none for those that Java trusts
+ * @param authorities the server's certificate must be issued by one of them; none for the CAs of this host
  * @param chain the certificate of this member and those above it; none if the server asks for none
  * @param key of the first certificate of the chain
  */
@@ -50,46 +49,23 @@ record VaultTrust(List<X509Certificate> authorities, List<X509Certificate> chain
                 Optional.of(privateKey(client.key(), secrets)));
     }
 
-    /** False if Java's own settings do. */
-    boolean isConfigured() {
-        return !authorities.isEmpty() || key.isPresent();
-    }
-
-    /** Trusts what the authorities have issued, and nothing else. */
     SSLContext context() throws KeyUnusableException {
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(identity(), authorities.isEmpty() ? null : trusted(), null);
-            return context;
+            return ClientTls.context(authorities, identity());
         } catch (GeneralSecurityException | IOException e) {
             throw new KeyUnusableException("this Java cannot use the certificates of [[providers.vault]]", e);
         }
     }
 
-    private TrustManager[] trusted() throws GeneralSecurityException, IOException {
-        KeyStore store = emptyStore();
-        for (X509Certificate authority : authorities) {
-            store.setCertificateEntry("ca-" + store.size(), authority);
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(store);
-        return trust.getTrustManagers();
-    }
-
     private KeyManager[] identity() throws GeneralSecurityException, IOException {
-        KeyStore store = emptyStore();
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
         if (key.isPresent()) {
             store.setKeyEntry("client", key.get(), NO_PASSWORD, chain.toArray(X509Certificate[]::new));
         }
         KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(store, NO_PASSWORD);
         return keys.getKeyManagers();
-    }
-
-    private static KeyStore emptyStore() throws GeneralSecurityException, IOException {
-        KeyStore store = KeyStore.getInstance("PKCS12");
-        store.load(null, null);
-        return store;
     }
 
     private static List<X509Certificate> certificates(String setting, Path file) throws KeyUnusableException {

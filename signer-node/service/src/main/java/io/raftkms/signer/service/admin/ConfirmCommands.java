@@ -5,11 +5,13 @@ import io.raftkms.consensus.message.CommandException;
 import io.raftkms.consensus.message.MessageCode;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.consensus.rule.KeyState;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ConfirmReport;
 import io.raftkms.signer.service.api.ConfirmRequest;
 import io.raftkms.signer.service.api.LedgerReport;
 import io.raftkms.signer.service.calls.AdminRoute;
 import io.raftkms.signer.service.chain.MarkConfirmations;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.vertx.ext.web.Router;
 import java.net.URI;
 import java.time.Duration;
@@ -56,7 +58,9 @@ public final class ConfirmCommands implements RouteGroup {
         }
         List<String> given = request.rpc() == null ? List.of() : request.rpc();
         return LedgerCommands.usage(() -> confirmations.confirm(
-                        key, given.stream().map(URI::create).toList()))
+                        key,
+                        new RpcAddresses(
+                                given.stream().map(URI::create).toList(), ExtraAuthorities.ofPem(request.rpcCa()))))
                 .map(ended -> ended.completeOnTimeout(null, WAIT.toMillis(), TimeUnit.MILLISECONDS)
                         .thenApply(done -> report(key)))
                 .orElseGet(() -> notRead(key));

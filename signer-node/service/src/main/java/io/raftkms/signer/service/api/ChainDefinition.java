@@ -9,6 +9,7 @@ import io.raftkms.protocol.network.Network;
 import io.raftkms.signer.config.AddressPrefix;
 import io.raftkms.signer.config.NetworkSetting;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -35,6 +36,7 @@ import java.util.Set;
  * @param next the key that replaces {@code publicKey} when the chain does; null unless a rotation is pending
  * @param network the name of any other network; else null, and absent from the JSON. See {@link #namedNetwork}
  * @param addressPrefix the bech32 prefix of consensus addresses; else null, and absent from the JSON
+ * @param rpcCa CA certificates in PEM that are also trusted for its RPC addresses; else null, and absent from the JSON
  */
 public record ChainDefinition(
         String id,
@@ -51,7 +53,8 @@ public record ChainDefinition(
         boolean removed,
         NextKey next,
         @JsonInclude(JsonInclude.Include.NON_NULL) String network,
-        @JsonInclude(JsonInclude.Include.NON_NULL) String addressPrefix) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) String addressPrefix,
+        @JsonInclude(JsonInclude.Include.NON_NULL) String rpcCa) {
     private static final int MOST_ADDRESSES = 8;
     private static final int LONGEST_ADDRESS = 330;
 
@@ -107,6 +110,7 @@ public record ChainDefinition(
         validators = validators.stream().map(ChainDefinition::validator).toList();
         relays = List.copyOf(relays);
         rpc = rpc.stream().map(ChainDefinition::rpc).toList();
+        rpcCa = ExtraAuthorities.ofPem(rpcCa).pem();
         List<String> relayed =
                 relays.stream().map(node -> node.relay() + ":" + node.port()).toList();
         for (List<?> addresses : List.of(validators, relayed, rpc)) {
@@ -132,7 +136,7 @@ public record ChainDefinition(
                 "an address prefix is " + AddressPrefix.FORM);
     }
 
-    /** Without {@code network} and {@code addressPrefix}. */
+    /** Without {@code network}, {@code addressPrefix} and {@code rpcCa}. */
     public ChainDefinition(
             String id,
             String publicKey,
@@ -161,6 +165,7 @@ public record ChainDefinition(
                 stopOnForeignSignature,
                 removed,
                 next,
+                null,
                 null,
                 null);
     }

@@ -17,6 +17,7 @@ public final class ChainDraft {
     private List<String> validators = List.of();
     private List<RelayNode> relays = List.of();
     private List<String> rpc = List.of();
+    private String rpcCa;
     private Long maxHeight;
     private boolean sharedKey;
     private Optional<Network> network = Optional.empty();
@@ -43,6 +44,7 @@ public final class ChainDraft {
         validators = origin.validators();
         relays = origin.relays();
         rpc = origin.rpc();
+        rpcCa = origin.rpcCa();
         maxHeight = origin.maxHeight();
         sharedKey = origin.sharedKey();
         network = origin.namedNetwork();
@@ -76,6 +78,11 @@ public final class ChainDraft {
 
     public ChainDraft rpc(List<String> value) {
         rpc = value;
+        return this;
+    }
+
+    public ChainDraft rpcCa(String pem) {
+        rpcCa = pem;
         return this;
     }
 
@@ -136,6 +143,7 @@ public final class ChainDraft {
                 removed,
                 next,
                 network.map(Network::name).orElse(null),
-                addressPrefix);
+                addressPrefix,
+                rpcCa);
     }
 }

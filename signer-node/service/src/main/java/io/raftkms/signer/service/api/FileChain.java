@@ -20,6 +20,7 @@ import java.util.Optional;
  * @param maxHeights the different values of {@code max_height} of all its nodes, sorted; 0 stands for no limit
  * @param network the name in the setting; null if there is none, and from older releases
  * @param addressPrefix null if it is unknown, or follows from the chain id
+ * @param rpcCa the certificates of {@code rpc_ca} in PEM; null if there are none
  */
 public record FileChain(
         String id,
@@ -32,7 +33,8 @@ public record FileChain(
         boolean guessVotes,
         boolean stopOnForeignSignature,
         String network,
-        String addressPrefix) {
+        String addressPrefix,
+        String rpcCa) {
 
     public static FileChain of(Configuration file, ChainSettings chain) {
         List<ValidatorSettings> nodes = file.validators().stream()
@@ -67,7 +69,8 @@ public record FileChain(
                 chain.namedNetwork().map(Network::name).orElse(null),
                 chain.addressPrefix()
                         .filter(prefix -> !AddressPrefix.ofChainId(chain.id()).equals(Optional.of(prefix)))
-                        .orElse(null));
+                        .orElse(null),
+                chain.commits().map(commits -> commits.authorities().pem()).orElse(null));
     }
 
     /** Whether a definition can name this RPC address, because it has no place for a credential. */
@@ -97,6 +100,7 @@ public record FileChain(
         return new ChainDraft(id, publicKey, threshold)
                 .validators(validators)
                 .rpc(rpc)
+                .rpcCa(rpcCa)
                 .maxHeight(maxHeights.stream()
                         .filter(height -> height > 0)
                         .findFirst()

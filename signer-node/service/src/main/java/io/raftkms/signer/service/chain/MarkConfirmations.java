@@ -12,7 +12,7 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import io.raftkms.protocol.signbytes.Step;
 import io.raftkms.signer.service.chain.MarkConfirmation.Progress;
 import io.raftkms.signer.service.rpc.ChainRpc;
-import java.net.URI;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -74,7 +74,7 @@ public final class MarkConfirmations {
      */
     private record Reading(
             MarkConfirmation confirmation,
-            List<URI> given,
+            RpcAddresses given,
             RpcSources sources,
             long term,
             CompletableFuture<Void> ended) {}
@@ -100,7 +100,7 @@ public final class MarkConfirmations {
                 alarms.remove(state.key());
             }
             if (state.awaitsConfirmation().isPresent()) {
-                reading(state.key(), List.of());
+                reading(state.key(), RpcAddresses.NONE);
             }
         }
     }
@@ -111,7 +111,7 @@ public final class MarkConfirmations {
      *
      * @return completes when the reading ends for one of these reasons; empty if nothing can be read
      */
-    public Optional<CompletableFuture<Void>> confirm(KeyId key, List<URI> given) {
+    public Optional<CompletableFuture<Void>> confirm(KeyId key, RpcAddresses given) {
         return reading(key, given).map(reading -> reading.ended().copy());
     }
 
@@ -152,7 +152,7 @@ public final class MarkConfirmations {
         if (jump && !(member.ledger().hasConfirmations() && DoubleSignRule.beyondJumpLimit(state, height))) {
             return false;
         }
-        Optional<Reading> reading = reading(state.key(), List.of());
+        Optional<Reading> reading = reading(state.key(), RpcAddresses.NONE);
         if (request.at().step() != Step.PREVOTE) {
             return true;
         }
@@ -190,14 +190,14 @@ public final class MarkConfirmations {
     }
 
     /** The reading of a key's chain, begun now if it is due and there is an address. */
-    private synchronized Optional<Reading> reading(KeyId key, List<URI> more) {
+    private synchronized Optional<Reading> reading(KeyId key, RpcAddresses more) {
         Optional<Long> since = awaited(key);
         if (since.isEmpty()) {
             return Optional.empty();
         }
         long term = member.leadership().term();
         Optional<Reading> running = Optional.ofNullable(readings.get(key)).filter(one -> one.term() == term);
-        List<URI> given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
+        RpcAddresses given = more.isEmpty() ? running.map(Reading::given).orElse(more) : more;
         RpcSources sources = configured.sources(key.chainId()).with(given);
         if (running.filter(one -> one.sources().equals(sources)).isPresent()) {
             return running;

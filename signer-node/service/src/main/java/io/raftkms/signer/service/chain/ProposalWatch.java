@@ -3,9 +3,9 @@ package io.raftkms.signer.service.chain;
 import io.raftkms.consensus.cluster.ClusterMember;
 import io.raftkms.consensus.rule.KeyId;
 import io.raftkms.signer.config.ChainSettings;
+import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.service.rpc.ProposalEvents;
 import io.raftkms.signer.service.rpc.ProposalEvents.Proposed;
-import java.net.URI;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,38 +62,36 @@ public final class ProposalWatch {
 
     /** Opens and closes connections; called again and again by one thread. */
     public void check() {
-        Map<String, List<URI>> wanted = member.leadership().ready()
+        Map<String, CommitSettings> wanted = member.leadership().ready()
                 ? configured.get().stream()
                         .filter(chain -> chain.guessVotes() && chain.commits().isPresent())
                         .collect(Collectors.toMap(
-                                ChainSettings::id,
-                                chain -> chain.commits().get().addresses(),
-                                (first, second) -> first))
+                                ChainSettings::id, chain -> chain.commits().get(), (first, second) -> first))
                 : Map.of();
         for (Subscription one : List.copyOf(subscriptions.values())) {
-            if (!one.addresses.equals(wanted.get(one.chain))) {
+            if (!one.rpc.equals(wanted.get(one.chain))) {
                 one.events.ifPresent(ProposalEvents::close);
                 subscriptions.remove(one.chain);
                 troubles.remove(one.chain);
             }
         }
-        wanted.forEach((chain, addresses) -> subscriptions
-                .computeIfAbsent(chain, added -> new Subscription(chain, addresses))
+        wanted.forEach((chain, rpc) -> subscriptions
+                .computeIfAbsent(chain, added -> new Subscription(chain, rpc))
                 .check());
     }
 
     /** The connection for one chain. */
     private final class Subscription {
         private final String chain;
-        private final List<URI> addresses;
+        private final CommitSettings rpc;
         private final RetryPause retry = new RetryPause(nanoTime);
         private Optional<ProposalEvents> events = Optional.empty();
         private int current;
         private int failedInARow;
 
-        Subscription(String chain, List<URI> addresses) {
+        Subscription(String chain, CommitSettings rpc) {
             this.chain = chain;
-            this.addresses = addresses;
+            this.rpc = rpc;
         }
 
         void check() {
@@ -103,16 +101,16 @@ public final class ProposalWatch {
                 failedInARow = 0;
                 retry.reset();
             } else if (events.isEmpty() && retry.isOver()) {
-                events = Optional.of(
-                        new ProposalEvents(chain, addresses.get(current), proposal -> proposed(chain, proposal)));
+                events = Optional.of(new ProposalEvents(
+                        chain, rpc.addresses().get(current), rpc.authorities(), proposal -> proposed(chain, proposal)));
             }
         }
 
         private void failed(String reason) {
             events = Optional.empty();
-            current = (current + 1) % addresses.size();
+            current = (current + 1) % rpc.addresses().size();
             failedInARow++;
-            if (failedInARow % addresses.size() == 0) {
+            if (failedInARow % rpc.addresses().size() == 0) {
                 retry.failed();
                 tell(chain, reason);
             }

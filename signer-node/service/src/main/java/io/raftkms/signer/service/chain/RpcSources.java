@@ -2,12 +2,14 @@ package io.raftkms.signer.service.chain;
 
 import io.raftkms.signer.config.ChainSettings;
 import io.raftkms.signer.config.ChainSettings.CommitSettings;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.NodeRpc;
 import io.raftkms.signer.service.rpc.RelayPort;
 import io.raftkms.signer.service.rpc.RelayedRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -19,9 +21,15 @@ import java.util.stream.Stream;
  * has chosen whom to believe, and a relay that claims a newer block must not replace that node.
  *
  * @param addresses the chain's {@code rpc}, and those that an operator gave to a command
+ * @param authorities are trusted for all addresses
  * @param stopOnForeignSignature whether a signature that the cluster did not make pauses the key
  */
-public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> relays, boolean stopOnForeignSignature) {
+public record RpcSources(
+        String chainId,
+        List<URI> addresses,
+        ExtraAuthorities authorities,
+        List<RelayPort> relays,
+        boolean stopOnForeignSignature) {
     public RpcSources {
         addresses = List.copyOf(addresses);
         relays = List.copyOf(relays);
@@ -35,7 +43,11 @@ public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> re
                 .distinct()
                 .toList();
         return new RpcSources(
-                chain.id(), chain.rpc().stream().map(URI::create).toList(), relays, chain.stopOnForeignSignature());
+                chain.id(),
+                chain.rpc().stream().map(URI::create).toList(),
+                ExtraAuthorities.ofPem(chain.rpcCa()),
+                relays,
+                chain.stopOnForeignSignature());
     }
 
     /** @param settings of the member's configuration with the defined chains in it; empty if it lacks the chain */
@@ -44,6 +56,7 @@ public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> re
         return new RpcSources(
                 chainId,
                 commits.map(CommitSettings::addresses).orElse(List.of()),
+                commits.map(CommitSettings::authorities).orElse(ExtraAuthorities.NONE),
                 defined.map(chain -> of(chain).relays()).orElse(List.of()),
                 commits.map(CommitSettings::stopOnForeignSignature)
                         .or(() -> defined.map(ChainDefinition::stopOnForeignSignature))
@@ -51,9 +64,13 @@ public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> re
     }
 
     /** With these addresses before the others. */
-    public RpcSources with(List<URI> given) {
+    public RpcSources with(RpcAddresses given) {
         return new RpcSources(
-                chainId, Stream.concat(given.stream(), addresses.stream()).toList(), relays, stopOnForeignSignature);
+                chainId,
+                Stream.concat(given.addresses().stream(), addresses.stream()).toList(),
+                authorities.and(given.authorities()),
+                relays,
+                stopOnForeignSignature);
     }
 
     /** Whether the chain has no RPC. */
@@ -80,16 +97,20 @@ public record RpcSources(String chainId, List<URI> addresses, List<RelayPort> re
      * @throws IllegalArgumentException if the chain has no RPC, or an address is not an HTTP address
      */
     public ChainRpc reader(RelayedRpc relayed, Duration limit) {
-        return usesRelays() ? ownNodeFirst(relayed, limit) : new ChainRpc(chainId, addresses, limit);
+        return usesRelays()
+                ? ownNodeFirst(relayed, limit)
+                : ChainRpc.of(chainId, direct(limit).toList());
     }
 
     /** As {@link #reader}, but of the nodes behind the relays even if there are addresses, and of those first. */
     ChainRpc ownNodeFirst(RelayedRpc relayed, Duration limit) {
         return ChainRpc.of(
                 chainId,
-                Stream.concat(
-                                relays.stream().map(node -> new NodeRpc(node, chainId, relayed, limit)),
-                                addresses.stream().distinct().map(address -> new NodeRpc(address, limit)))
+                Stream.concat(relays.stream().map(node -> new NodeRpc(node, chainId, relayed, limit)), direct(limit))
                         .toList());
+    }
+
+    private Stream<NodeRpc> direct(Duration limit) {
+        return addresses.stream().distinct().map(address -> new NodeRpc(address, authorities, limit));
     }
 }

@@ -6,6 +6,7 @@ import io.raftkms.signer.config.ChainSettings.CommitSettings;
 import io.raftkms.signer.config.Configuration;
 import io.raftkms.signer.config.KeyFormat;
 import io.raftkms.signer.config.ValidatorSettings;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.api.ChainDefinition;
 import io.raftkms.signer.signing.link.ValidatorAddress;
 import java.net.URI;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>validator nodes on unix sockets,
- *   <li>{@code rpc} addresses with a path,
+ *   <li>{@code rpc} addresses with a path, and their {@code rpc_ca},
  *   <li>the identity key of links, and the form in which keys and addresses are shown.
  * </ul>
  *
@@ -68,11 +69,18 @@ public final class DefinedChains {
                 .filter(DefinedChains::mayHaveCredential);
         List<URI> rpc =
                 Stream.concat(chain.rpc().stream().map(URI::create), ownRpc).toList();
+        ExtraAuthorities authorities = ExtraAuthorities.ofPem(chain.rpcCa())
+                .and(own.flatMap(ChainSettings::commits)
+                        .filter(commits -> commits.addresses().stream().anyMatch(DefinedChains::mayHaveCredential))
+                        .map(CommitSettings::authorities)
+                        .orElse(ExtraAuthorities.NONE));
         return new ChainSettings(
                 chain.id(),
                 own.map(ChainSettings::keyFormat).orElseGet(KeyFormat.Hex::new),
                 chain.sharedKey(),
-                rpc.isEmpty() ? Optional.empty() : Optional.of(new CommitSettings(rpc, chain.stopOnForeignSignature())),
+                rpc.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new CommitSettings(rpc, authorities, chain.stopOnForeignSignature())),
                 chain.namedNetwork(),
                 chain.guessVotes(),
                 Optional.ofNullable(chain.addressPrefix()).or(() -> own.flatMap(ChainSettings::namedPrefix)));

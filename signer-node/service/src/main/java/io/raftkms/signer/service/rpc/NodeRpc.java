@@ -1,6 +1,8 @@
 package io.raftkms.signer.service.rpc;
 
 import io.raftkms.signer.io.BoundedCall;
+import io.raftkms.signer.io.ClientTls;
+import io.raftkms.signer.io.ExtraAuthorities;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 
@@ -57,13 +60,18 @@ public final class NodeRpc {
      * @throws IllegalArgumentException if it is not an HTTP address
      */
     public NodeRpc(URI base, Duration limit) {
+        this(base, ExtraAuthorities.NONE, limit);
+    }
+
+    /** As {@link #NodeRpc(URI, Duration)}, for a node whose certificate may be from one of these CAs. */
+    public NodeRpc(URI base, ExtraAuthorities authorities, Duration limit) {
         boolean known = "http".equals(base.getScheme()) || "https".equals(base.getScheme());
         boolean reachable = base.getPort() != 0 && base.getPort() <= HIGHEST_PORT;
         if (!known || base.getHost() == null || !reachable) {
             throw new IllegalArgumentException("an RPC address is http://HOST:PORT, not " + base);
         }
         this.name = name(base);
-        this.way = question -> get(SharedClient.HTTP, base, question, MAX_ANSWER, limit);
+        this.way = question -> get(SharedClient.trusting(authorities), base, question, MAX_ANSWER, limit);
     }
 
     /** The node of a chain behind a relay. */
@@ -219,16 +227,23 @@ public final class NodeRpc {
         }
     }
 
-    /** One client for all chains, created at the first call: each client has a thread, and cannot be closed. */
+    /** One client for all chains with the same CAs, created at the first call: each client has a thread, and cannot be closed. */
     static final class SharedClient {
         static final Duration CONNECT = Duration.ofSeconds(5);
 
-        /** A proxy in front of the node may speak HTTP/2 alone. */
-        static final HttpClient HTTP = BoundedCall.client()
-                .version(HttpClient.Version.HTTP_2)
-                .connectTimeout(CONNECT)
-                .build();
+        private static final Map<ExtraAuthorities, HttpClient> CLIENTS = new ConcurrentHashMap<>();
 
         private SharedClient() {}
+
+        /** A proxy in front of the node may speak HTTP/2 alone. */
+        static HttpClient trusting(ExtraAuthorities authorities) {
+            return CLIENTS.computeIfAbsent(
+                    authorities,
+                    extra -> BoundedCall.client()
+                            .sslContext(ClientTls.context(extra))
+                            .version(HttpClient.Version.HTTP_2)
+                            .connectTimeout(CONNECT)
+                            .build());
+        }
     }
 }

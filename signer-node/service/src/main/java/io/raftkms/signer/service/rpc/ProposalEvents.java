@@ -2,6 +2,7 @@ package io.raftkms.signer.service.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.raftkms.protocol.signbytes.BlockId;
+import io.raftkms.signer.io.ExtraAuthorities;
 import io.raftkms.signer.service.rpc.NodeRpc.SharedClient;
 import java.io.IOException;
 import java.net.URI;
@@ -46,12 +47,12 @@ public final class ProposalEvents implements AutoCloseable {
      * @param base as for {@link NodeRpc}
      * @param listener is called on the client's threads; must return at once
      */
-    public ProposalEvents(String chainId, URI base, Consumer<Proposed> listener) {
+    public ProposalEvents(String chainId, URI base, ExtraAuthorities authorities, Consumer<Proposed> listener) {
         this.chainId = chainId;
         this.base = base;
         this.listener = listener;
         URI address = URI.create(base.toString().replaceFirst("^http", "ws").replaceAll("/+$", "") + "/websocket");
-        SharedClient.HTTP
+        SharedClient.trusting(authorities)
                 .newWebSocketBuilder()
                 .connectTimeout(SharedClient.CONNECT)
                 .buildAsync(address, new Messages())

@@ -1,5 +1,6 @@
 package io.raftkms.signer.service.rpc;
 
+import io.raftkms.signer.io.NoTrustStoreException;
 import io.raftkms.signer.io.TooLongException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -32,7 +33,7 @@ final class RpcFailure {
                 return "/websocket was answered with HTTP status "
                         + refused.getResponse().statusCode();
             }
-            if (cause instanceof TooLongException) {
+            if (cause instanceof TooLongException || cause instanceof NoTrustStoreException) {
                 return cause.getMessage();
             }
         }
@@ -49,7 +50,8 @@ final class RpcFailure {
             return "the connection was refused, or the host is unreachable";
         }
         if (has(causes, CertificateException.class)) {
-            return "the TLS certificate is expired, is for another host, or is not from a trusted authority";
+            return "the TLS certificate is expired, is for another host, or is not from a trusted authority;"
+                    + " name your own CA with rpc_ca or --rpc-ca";
         }
         if (has(causes, SSLException.class)) {
             return "the TLS handshake failed; does this port speak https?";

@@ -24,6 +24,7 @@ import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.chain.MarkConfirmation.Progress.Kind;
 import io.raftkms.signer.service.rpc.ChainRpc;
 import io.raftkms.signer.service.rpc.FakeNode;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import io.raftkms.signer.signing.leader.Requests;
 import java.io.IOException;
 import java.time.Clock;
@@ -292,9 +293,9 @@ class MarkConfirmationTest {
     void anAddressThatAnOperatorGaveIsReadUntilThisMemberStopsLeading() {
         enrolledAt(20);
         MarkConfirmations confirmations = confirmations();
-        assertThat(confirmations.confirm(keyId, List.of())).isEmpty();
+        assertThat(confirmations.confirm(keyId, RpcAddresses.of())).isEmpty();
 
-        var ended = confirmations.confirm(keyId, List.of(node.uri())).orElseThrow();
+        var ended = confirmations.confirm(keyId, RpcAddresses.of(node.uri())).orElseThrow();
         confirmations.check();
         await().until(() -> confirmations.progress(keyId).orElseThrow().contains("block 502 is needed"));
         member.follow(FakeMember.B, 2);

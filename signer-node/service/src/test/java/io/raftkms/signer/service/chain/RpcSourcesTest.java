@@ -7,6 +7,7 @@ import io.raftkms.signer.service.api.AdminJson;
 import io.raftkms.signer.service.api.ChainDefinition.RelayNode;
 import io.raftkms.signer.service.api.ChainDraft;
 import io.raftkms.signer.service.rpc.RelayedRpc;
+import io.raftkms.signer.service.rpc.RpcAddresses;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,7 +31,7 @@ class RpcSourcesTest {
 
     @Test
     void anAddressReplacesTheRelayExceptForReadsOfTheOwnNode() {
-        RpcSources sources = sources().with(List.of(URI.create("http://sentry:1")));
+        RpcSources sources = sources().with(RpcAddresses.of(URI.create("http://sentry:1")));
 
         assertThat(sources.isOptional()).isFalse();
         assertThat(sources.reader(RelayedRpc.NONE, LIMIT)).hasToString("sentry:1");
