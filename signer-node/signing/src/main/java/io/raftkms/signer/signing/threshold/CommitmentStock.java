@@ -45,6 +45,8 @@ final class CommitmentStock {
         final Deque<Stocked> stock = new ArrayDeque<>();
         final Deque<CompletableFuture<Pair>> waiting = new ArrayDeque<>();
         boolean fetching;
+        /** A pair was taken since the last exchange began. */
+        boolean used;
     }
 
     private final Partners partners;
@@ -61,6 +63,7 @@ final class CommitmentStock {
         CompletableFuture<Pair> taken = new CompletableFuture<>();
         synchronized (this) {
             OfPartner partner = usable(other);
+            partner.used = true;
             if (!partner.stock.isEmpty()) {
                 return CompletableFuture.completedFuture(partner.stock.remove().pair);
             }
@@ -75,6 +78,7 @@ final class CommitmentStock {
         int full = around.member().leadership().ready() ? ON_LEADER : ON_FOLLOWER;
         List<CompletableFuture<Pair>> served = new ArrayList<>();
         int count;
+        boolean urgent;
         synchronized (this) {
             OfPartner partner = usable(other);
             int young = (int) partner.stock.stream()
@@ -84,26 +88,30 @@ final class CommitmentStock {
                 return;
             }
             partner.fetching = true;
+            urgent = !partner.waiting.isEmpty() || (partner.used && partner.stock.size() <= full / 2);
+            // The rest of the stock follows an exchange for waiting signatures, and is as urgent.
+            partner.used = !partner.waiting.isEmpty();
             while (!partner.waiting.isEmpty() && served.size() < ShareGiving.MOST_AT_ONCE - 1) {
                 served.add(partner.waiting.remove());
             }
             // A signature that waits should not wait for a whole stock to be drawn.
             count = served.isEmpty() ? full - young : served.size() + 1;
         }
-        CompletableFuture<?> unused = exchange(other, own, count)
+        CompletableFuture<?> unused = exchange(other, own, count, urgent)
                 .whenComplete((pairs, failure) -> fetched(other, own, served, pairs, failure));
     }
 
-    private CompletableFuture<List<Stocked>> exchange(MemberId other, KeyShare own, int count) {
+    private CompletableFuture<List<Stocked>> exchange(MemberId other, KeyShare own, int count, boolean urgent) {
         long asked = around.nanoTime().getAsLong();
         long lapses = partners.lapses(other);
-        return CompletableFuture.supplyAsync(() -> draw(own, count), around.ahead())
+        return CompletableFuture.supplyAsync(() -> draw(own, count), around.forCommitments(urgent))
                 .thenCompose(drawn -> partners.offer(
                                 other,
                                 drawn.stream()
                                         .map(one -> one.nonces().commitment().bytes())
-                                        .toList())
-                        .thenApplyAsync(reply -> paired(other, reply, drawn), around.ahead()))
+                                        .toList(),
+                                urgent)
+                        .thenApplyAsync(reply -> paired(other, reply, drawn), around.forCommitments(urgent)))
                 .thenApply(pairs -> pairs.stream()
                         .map(pair -> new Stocked(pair, asked, lapses))
                         .toList());

@@ -158,7 +158,7 @@ final class Partners {
     /** Asks a member what it holds, and measures the round trip. */
     CompletableFuture<Holding> ask(MemberId other) {
         long asked = nanoTime.getAsLong();
-        return offer(other, List.of()).thenApply(reply -> {
+        return offer(other, List.of(), false).thenApply(reply -> {
             synchronized (this) {
                 of(other).roundTripNanos = nanoTime.getAsLong() - asked;
             }
@@ -167,9 +167,10 @@ final class Partners {
     }
 
     /** Asks a member for one commitment for each of these. */
-    CompletableFuture<Reply> offer(MemberId other, List<ByteString> commitments) {
+    CompletableFuture<Reply> offer(MemberId other, List<ByteString> commitments, boolean urgent) {
         Offer.Builder offer = Offer.newBuilder()
                 .setHolding(own.get())
+                .setUrgent(urgent)
                 .setCount(commitments.size())
                 .addAllCommitments(commitments);
         return call(other, Call.newBuilder().setOffer(offer), ANSWER);

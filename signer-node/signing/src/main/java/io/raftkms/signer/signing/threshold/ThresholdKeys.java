@@ -82,6 +82,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
      *
      * @param signing runs what a signature waits for
      * @param ahead draws nonces and checks commitments
+     * @param urgent does the same for keys that are signing now, which must not wait behind all other keys
      * @param files changes share files, one after the other
      */
     record Surroundings(
@@ -92,7 +93,12 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             SecureRandom random,
             ScheduledExecutorService signing,
             ExecutorService ahead,
-            ExecutorService files) {}
+            ExecutorService urgent,
+            ExecutorService files) {
+        ExecutorService forCommitments(boolean isUrgent) {
+            return isUrgent ? urgent : ahead;
+        }
+    }
 
     private record OfKey(
             Partners partners,
@@ -141,6 +147,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 random,
                 signing,
                 DaemonThreads.pool("shares-ahead", 1),
+                DaemonThreads.pool("shares-urgent", 1),
                 DaemonThreads.pool("shares-file", 1));
         this.data = data;
         this.audit = audit;
@@ -248,7 +255,12 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             case OFFER -> {
                 KeyShare own =
                         file.shares().stream().findFirst().orElseThrow(() -> new ShareRefusal("it has no share"));
-                yield giving.offer(caller, own, call.getOffer(), around.ahead).thenApply(reply::addAllCommitments);
+                yield giving.offer(
+                                caller,
+                                own,
+                                call.getOffer(),
+                                around.forCommitments(call.getOffer().getUrgent()))
+                        .thenApply(reply::addAllCommitments);
             }
             case SIGN -> {
                 Sign sign = call.getSign();
@@ -441,7 +453,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
 
     @Override
     public void close() throws IOException {
-        List.of(around.signing, around.ahead, coordinating).forEach(ExecutorService::shutdownNow);
+        List.of(around.signing, around.ahead, around.urgent, coordinating).forEach(ExecutorService::shutdownNow);
         if (!around.files.isShutdown()) {
             around.files.execute(() -> keys.shareFiles().forEach(fileWatch::check));
         }

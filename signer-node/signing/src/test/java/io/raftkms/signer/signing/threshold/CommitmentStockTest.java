@@ -46,12 +46,23 @@ class CommitmentStockTest {
     @AutoClose("shutdownNow")
     private final ExecutorService ahead = Executors.newSingleThreadExecutor();
 
+    @AutoClose("shutdownNow")
+    private final ExecutorService urgent = Executors.newSingleThreadExecutor();
+
     private final Partners partners =
             new Partners(own.publicKey(), member, Holding::getDefaultInstance, this::call, () -> 0);
     private final CommitmentStock stock = new CommitmentStock(
             partners,
             new Surroundings(
-                    member, null, Clock.fixed(Instant.EPOCH, ZoneOffset.UTC), () -> 0, random, null, ahead, null));
+                    member,
+                    null,
+                    Clock.fixed(Instant.EPOCH, ZoneOffset.UTC),
+                    () -> 0,
+                    random,
+                    null,
+                    ahead,
+                    urgent,
+                    null));
 
     private CompletableFuture<Reply> call(MemberId to, Call call, Duration deadline) {
         Asked asked = new Asked(call, new CompletableFuture<>());
@@ -114,5 +125,22 @@ class CommitmentStockTest {
 
         assertThatThrownBy(first::join).hasMessageContaining("b: it does not answer");
         assertThat(later.join().theirs().bytes()).isIn(offered);
+    }
+
+    @Test
+    void keyThatSignsDoesNotWaitBehindTheStocksOfOtherKeys() throws InterruptedException {
+        CompletableFuture<Void> otherKeys = new CompletableFuture<>();
+        ahead.execute(otherKeys::join);
+        try {
+            CompletableFuture<Pair> taken = stock.take(PARTNER, own);
+            List<ByteString> offered = answer(calls.take());
+
+            assertThat(taken.join().theirs().bytes()).isIn(offered);
+            assertThat(calls.take().call.getOffer().getUrgent())
+                    .as("the refill")
+                    .isTrue();
+        } finally {
+            otherKeys.complete(null);
+        }
     }
 }
