@@ -77,6 +77,9 @@ public final class ShareKeyFile {
     private static void write(Path target, ShareFile content) throws IOException {
         byte[] bytes = content.encode();
         try {
+            if (bytes.length > FileKind.KEY_SHARE.maxBytes()) {
+                throw new IOException("it would have too many generations to be read again");
+            }
             DurableFiles.replace(target, bytes);
         } finally {
             Arrays.fill(bytes, (byte) 0);

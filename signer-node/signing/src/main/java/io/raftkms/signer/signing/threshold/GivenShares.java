@@ -63,6 +63,8 @@ final class GivenShares implements AutoCloseable {
         final NavigableMap<HeightRoundStep, ByteString> hashes = new TreeMap<>();
         /** At or below this, only the reservations with these hashes are signed. */
         HeightRoundStep floor = HeightRoundStep.ZERO;
+        /** The highest position at which a share was given without a record. In memory only. */
+        HeightRoundStep unrecorded = HeightRoundStep.ZERO;
         /** The log index of the last lowering that the operator has accepted here. */
         long acceptedLowering;
 
@@ -99,8 +101,15 @@ final class GivenShares implements AutoCloseable {
             given.hashes.put(at, sha256);
             given.written = false;
             raised(given, given.floor);
+        } else {
+            given.unrecorded = Collections.max(List.of(given.unrecorded, at));
         }
         return true;
+    }
+
+    /** Whether the record has every share that this process gave at this position. */
+    synchronized boolean isCompleteAt(KeyId key, HeightRoundStep at) {
+        return !keys.containsKey(key) || at.compareTo(keys.get(key).unrecorded) > 0;
     }
 
     /**

@@ -339,6 +339,10 @@ final class JointSignature {
         /** Always by the applied ledger (promise S2), in which a guess of this member counts too. */
         private void admit(boolean low) {
             try {
+                if (ShareRule.isSelfTest(subject)) {
+                    // A member that cannot write its record signs no vote, and must not lead.
+                    rule.keepUp(key);
+                }
                 rule.admit(
                         key,
                         subject,

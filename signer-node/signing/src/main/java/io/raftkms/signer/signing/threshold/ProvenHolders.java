@@ -27,6 +27,7 @@ final class ProvenHolders {
 
     private final MemberId self;
     private final Map<ByteString, ByteString> ownProofs = new HashMap<>();
+    private final Map<MemberId, Integer> indices = new HashMap<>();
     private final Map<Claim, Boolean> checked = new HashMap<>();
 
     ProvenHolders(MemberId self) {
@@ -51,16 +52,22 @@ final class ProvenHolders {
     }
 
     /**
-     * Whether the threshold is low, and the signature needs the caller's own share. Otherwise somebody who has a certificate
-     * but no share could add up the signature shares of others.
+     * Whether a signature needs the caller's own share. Otherwise somebody who has a certificate but no share could add up
+     * the signature shares of others. An earlier proof counts too, because a member keeps its index in a resharing.
      *
      * @param signers indices of the shares that sign
      */
-    boolean isLowFor(Circle circle, MemberId caller, Set<Integer> signers) {
-        return isLow(circle)
-                && circle.others().containsKey(caller)
-                && isProven(circle, caller)
-                && signers.contains(circle.others().get(caller).getIndex());
+    synchronized boolean isAmong(Circle circle, MemberId caller, Set<Integer> signers) {
+        for (Map.Entry<MemberId, Holding> other : circle.others().entrySet()) {
+            if (isProven(circle, other.getKey())) {
+                indices.entrySet()
+                        .removeIf(
+                                former -> former.getValue() == other.getValue().getIndex()
+                                        && !circle.others().containsKey(former.getKey()));
+                indices.put(other.getKey(), other.getValue().getIndex());
+            }
+        }
+        return indices.containsKey(caller) && signers.contains(indices.get(caller));
     }
 
     private boolean isProven(Circle circle, MemberId other) {

@@ -104,6 +104,9 @@ final class Resharing {
     private volatile ReceivingKey newcomerKey;
     private Optional<ShareFile> lastWritten = Optional.empty();
     private Optional<Consent> consent = Optional.empty();
+    /** Each command of the operator allows one share beyond {@link #MOST_GENERATIONS}, so nobody else can fill the file. */
+    private boolean storedSinceConsent;
+
     private Optional<Attempt> attempt = Optional.empty();
 
     Resharing(
@@ -164,6 +167,7 @@ final class Resharing {
         return CompletableFuture.runAsync(
                 () -> {
                     consent = Optional.of(new Consent(terms, around.nanoTime().getAsLong() + CONSENT.toNanos()));
+                    storedSinceConsent = false;
                     report("consented", "the operator consents to new shares: " + describe(terms));
                 },
                 around.files());
@@ -226,7 +230,7 @@ final class Resharing {
                             .isEmpty())
                     .count();
             ShareRefusal.unless(
-                    consented || generations < MOST_GENERATIONS,
+                    (consented && !storedSinceConsent) || generations < MOST_GENERATIONS,
                     "its file has too many generations; remove the member that its audit log names for them");
         } else if (terms.containsNewcomers(self.toString())) {
             ShareRefusal.unless(terms.getNewcomersOrThrow(self.toString()).equals(newcomerKey()), "it has restarted");
@@ -375,6 +379,7 @@ final class Resharing {
         receivers.stream().filter(one -> !one.equals(self)).forEach(other -> roster.addReceivers(other.toString()));
         rosters.put(share, roster, older);
         write(file, Stream.concat(Stream.of(share), older.stream()).toList());
+        storedSinceConsent = true;
         // This voids every consent that was given while this member lacked the share.
         newcomerKey = ReceivingKey.draw(around.random());
         now.receivingKey = Optional.empty();

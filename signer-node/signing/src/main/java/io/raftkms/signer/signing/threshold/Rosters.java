@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,12 +49,12 @@ final class Rosters {
                 .findFirst();
     }
 
-    /** The names of the members that got one of these generations and are no voters any more. */
+    /** The names of the members that may have one of these generations and are no voters any more. */
     List<String> formerHolders(List<KeyShare> own, ClusterMember member) {
         return own.stream()
                 .filter(any -> member.caughtUp())
                 .flatMap(share -> of(share).stream())
-                .flatMap(roster -> roster.getReceiversList().stream())
+                .flatMap(roster -> Stream.concat(roster.getReceiversList().stream(), roster.getMayHoldList().stream()))
                 .map(MemberId::parse)
                 .filter(holder -> !member.group().isVoterWithKeys(holder))
                 .map(MemberId::name)
@@ -83,7 +84,10 @@ final class Rosters {
                     seen.add(other.toString());
                 }
             }
-            Roster before = known.orElse(Roster.getDefaultInstance());
+            Roster before = known.orElseGet(() -> Roster.newBuilder()
+                    .addAllMayHold(
+                            partners.others().stream().map(MemberId::toString).toList())
+                    .build());
             before.getReceiversList().forEach(seen::remove);
             if (known.isEmpty() || !seen.isEmpty()) {
                 put(circle.own(), before.toBuilder().addAllReceivers(seen), own);

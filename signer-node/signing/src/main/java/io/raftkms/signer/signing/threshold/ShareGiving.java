@@ -125,9 +125,10 @@ final class ShareGiving {
      * The signature share, as soon as this member has applied as much as the caller or, for an early call, has the entry in
      * its log. Fails with {@link ShareRefusal}.
      *
+     * @param callerSigns whether the signature needs a share that the caller has proved to have
      * @param low whether the threshold is {@link ProvenHolders low} for this signature
      */
-    CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked, boolean low) {
+    CompletableFuture<ByteString> sign(MemberId caller, KeyShare own, Sign asked, boolean callerSigns, boolean low) {
         ConsensusPublicKey key = own.publicKey();
         Offered taken = take(new Caller(caller, key), asked.getCommitmentsOrDefault(own.index(), ByteString.EMPTY));
         Drawn drawn = taken.drawn;
@@ -145,6 +146,9 @@ final class ShareGiving {
         Function<Optional<Early>, ByteString> share = early -> {
             ShareRefusal.unless(drawn.isFresh(clock), "its nonces have expired");
             ByteString admitted = rule.admit(key, asked.getSubject(), early);
+            if (!callerSigns) {
+                rule.requireCompleteRecord(key, asked.getSubject());
+            }
             FrostSession session = admitted.equals(expected) ? prepared : new FrostSession(key, signers, admitted);
             return session.sign(drawn.nonces, own);
         };

@@ -181,6 +181,20 @@ final class ShareRule {
         return subject.hasReserved() ? reserved : extension(needed.get(), subject.getText(), early);
     }
 
+    /**
+     * For a signature that does not need the caller's own share. Call it after {@link #admit}, whose record bars other bytes
+     * from then on.
+     *
+     * @throws ShareRefusal if this member may have given its share for other bytes before
+     */
+    void requireCompleteRecord(ConsensusPublicKey key, Subject subject) {
+        ShareRefusal.unless(
+                needed(key, subject)
+                        .map(one -> given.isCompleteAt(one.key, one.at))
+                        .orElse(true),
+                "at this position it signs only together with the caller's own share");
+    }
+
     private ByteString extension(Needed precommit, ByteString text, Optional<Early> early) {
         requireSigning(precommit, early.map(Early::ledger).orElseGet(member::ledger));
         ShareRefusal.unless(

@@ -35,7 +35,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -265,9 +264,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             case SIGN -> {
                 Sign sign = call.getSign();
                 member.learnCommit(caller, sign.getCommitTerm(), sign.getAppliedIndex());
-                KeyShare own = share(file, sign.getGeneration());
-                yield giving.sign(caller, own, sign, sign.getEarly() && isLow(file, own, caller, sign))
-                        .thenApply(reply::setValue);
+                yield signatureShare(file, caller, sign).thenApply(reply::setValue);
             }
             case RESHARE -> of(file).resharing.answer(caller, file, call.getReshare());
             case QUESTION_NOT_SET ->
@@ -275,11 +272,16 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         };
     }
 
-    private boolean isLow(ShareKeyFile file, KeyShare own, MemberId caller, Sign sign) {
+    private CompletableFuture<ByteString> signatureShare(ShareKeyFile file, MemberId caller, Sign sign) {
         OfKey key = of(file);
-        Set<Integer> signers = sign.getCommitmentsMap().keySet();
-        return key.partners.circles(file.shares()).stream()
-                .anyMatch(circle -> circle.own().equals(own) && key.holders.isLowFor(circle, caller, signers));
+        KeyShare own = share(file, sign.getGeneration());
+        Partners.Circle circle = key.partners.circles(file.shares()).stream()
+                .filter(one -> one.own().equals(own))
+                .findFirst()
+                .orElseGet(() -> new Partners.Circle(own, Map.of()));
+        boolean callerSigns =
+                key.holders.isAmong(circle, caller, sign.getCommitmentsMap().keySet());
+        return giving.sign(caller, own, sign, callerSigns, callerSigns && key.holders.isLow(circle));
     }
 
     /** @throws ShareRefusal if the file has no share of this generation */

@@ -357,4 +357,18 @@ class EarlySharesTest {
         assertSigns(a, bytes(BLOCK));
         assertThat(calls).noneMatch(call -> call.getSign().getEarly());
     }
+
+    @Test
+    void certificateWithoutAShareGetsNoOtherBytesAfterAnUnrecordedShare() throws Exception {
+        start(2, 3);
+        b.append(members.reserve(BLOCK));
+        assertThat(refusalOfB(BLOCK, 1).join()).isEmpty();
+
+        members.commit(members.reserve(NIL));
+
+        assertThat(refusalOfB(NIL, 3).join()).contains("the caller's own share");
+        assertThat(refusalOfB(NIL, 1).join()).isEmpty();
+        members.reserved(3);
+        assertThat(refusalOfB(Requests.prevote(3), 3).join()).isEmpty();
+    }
 }

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,7 +158,10 @@ class ResharingIntruderTest {
     }
 
     private void storeOnlyOnA(long generation) {
-        Plan plan = plan(refresh(), generation);
+        storeOnlyOnA(plan(refresh(), generation));
+    }
+
+    private void storeOnlyOnA(Plan plan) {
         ask("c", Reshare.Step.PREPARE, plan);
         for (Reshare.Step step : List.of(Reshare.Step.PREPARE, Reshare.Step.COLLECT, Reshare.Step.STORE)) {
             assertThat(ask("a", step, plan).getRefusal()).isEmpty();
@@ -247,5 +251,36 @@ class ResharingIntruderTest {
 
         ByteString vote = members.reserved(1);
         assertThat(members.verifies(vote, members.get("d").sign(vote))).isTrue();
+    }
+
+    @Test
+    void oneConsentDoesNotLetAnIntruderFillTheFile() {
+        Terms.Builder terms = repair();
+        operator.repair("d", "a");
+        members.network = (from, to, call, deliver) ->
+                (to.equals("c") && call.hasOffer()) || (from.equals("c") && call.hasReshare())
+                        ? CompletableFuture.failedFuture(new IOException("no answer"))
+                        : deliver.get();
+        assertThatThrownBy(() -> operator.repair("d", "c")).hasMessageContaining("does not answer");
+
+        LongStream.rangeClosed(2, Resharing.MOST_GENERATIONS)
+                .forEach(generation -> storeOnlyOnA(plan(terms, generation)));
+
+        assertThat(ask("a", Reshare.Step.PREPARE, plan(terms, Resharing.MOST_GENERATIONS + 1))
+                        .getRefusal())
+                .contains("too many generations");
+    }
+
+    @Test
+    void removedMemberThatHidItsShareCountsAsAFormerHolder() throws IOException {
+        members.network = (from, to, call, deliver) -> deliver.get()
+                .thenApply(reply ->
+                        to.equals("c") ? reply.toBuilder().clearHolding().build() : reply);
+        operator.check(List.of("a"));
+
+        members.remove("c");
+
+        assertThat(members.get("a").keys.status().facts().get(0).formerHolders())
+                .containsExactly("c");
     }
 }

@@ -242,6 +242,17 @@ class ShareRuleTest {
     }
 
     @Test
+    void selfTestFailsWhileTheRecordCannotBeWritten() throws IOException {
+        Holder b = members.get("b");
+        Path obstacle = Files.writeString(b.home.resolve("given-shares"), "a file in the place of the directory");
+        assertThat(b.own.selfTest(ShareHolders.LIMIT).join().cause()).contains("cannot record");
+
+        Files.delete(obstacle);
+
+        assertThat(b.own.selfTest(ShareHolders.LIMIT).join().cause()).isEmpty();
+    }
+
+    @Test
     void refusesOldPositionsAtWhichOthersHaveSigned() {
         members.reserved(5);
         assertGiven(members.reserved(6));
