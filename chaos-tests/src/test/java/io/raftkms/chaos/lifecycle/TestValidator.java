@@ -178,16 +178,15 @@ final class TestValidator implements BeforeAllCallback, BeforeEachCallback, Afte
 
     /** As {@link #running()}, but each member has a share, and any two sign. */
     TestCluster runningWithShares() throws IOException, InterruptedException {
+        return running(withShares(program, TestCluster.Place.onLoopback()));
+    }
+
+    /** Members of a build, with shares of which any two sign. They are not started yet. */
+    TestCluster withShares(Program build, List<TestCluster.Place> members) throws IOException, InterruptedException {
         TestCluster cluster = TestCluster.create(
-                program,
-                place(),
-                chainId,
-                List.of(address()),
-                key.file(),
-                TestCluster.Place.onLoopback(),
-                List.of("--threshold", "2"));
+                build, place(), chainId, List.of(address()), key.file(), members, List.of("--threshold", "2"));
         clusters.add(cluster);
-        return running(cluster);
+        return cluster;
     }
 
     private static TestCluster running(TestCluster cluster) throws IOException {

@@ -39,18 +39,19 @@ public final class Relays implements AutoCloseable {
     /** Members' clocks may be wrong, so the order of releases is judged at the nodes only. */
     private static final long AT_THE_END = Long.MAX_VALUE - 1;
 
-    private final Program program;
+    private volatile Program program;
     private final TestCluster members;
     private final List<String> names = new ArrayList<>();
     private final Map<String, ChildProcess> running = new ConcurrentHashMap<>();
 
-    Relays(Program program, TestCluster members) {
+    public Relays(Program program, TestCluster members) {
         this.program = program;
         this.members = members;
     }
 
     /** Makes the home of a relay, and takes the link to its node out of the members' configurations. */
-    void add(String name, String chainId, String node, List<Place> places) throws IOException, InterruptedException {
+    public void add(String name, String chainId, String node, List<Place> places)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("cluster", "relay", "add", name, "--chain-id", chainId));
         command.addAll(List.of("--validator", node, "--out", home(name).toString()));
         command.addAll(List.of("--ca", members.homes().resolve("ca").toString()));
@@ -85,6 +86,17 @@ public final class Relays implements AutoCloseable {
                         name, ChildProcess.start(name, command, members.place().resolve("relay-" + name + ".log")));
             }
         }
+    }
+
+    /** Stops them as systemd does, and starts them from another build. */
+    public void restartAs(Program build) throws IOException, InterruptedException {
+        for (ChildProcess relay : List.copyOf(running.values())) {
+            relay.terminate();
+            relay.awaitExit(COMMAND);
+            running.remove(relay.name());
+        }
+        program = build;
+        start();
     }
 
     /** Sends SIGKILL to all of them. */
