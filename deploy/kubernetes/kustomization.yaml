@@ -3,14 +3,30 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: raftkms
 resources:
+  # With Argo CD or Flux, enable the next line: they prune a namespace that they have applied before and no longer find here.
+  # - namespace.yaml
+  - keep-volumes.yaml
   - members.yaml
   - network.yaml
 images:
   - name: raftkms
     newName: raftkms
     newTag: 0.1.0
-# Its name ends with a hash, so a changed script restarts the members one after the other.
+# Its name ends with a hash, so a changed script reaches only new pods. Old pods need the old script until `update` has run.
 configMapGenerator:
   - name: raftkms-scripts
     files:
       - member.sh
+    options:
+      annotations:
+        argocd.argoproj.io/sync-options: Prune=false
+        argocd.argoproj.io/compare-options: IgnoreExtraneous
+        kustomize.toolkit.fluxcd.io/prune: disabled
+# Kustomize does not know that the objects in keep-volumes.yaml have no namespace.
+transformers:
+  - |
+    apiVersion: builtin
+    kind: PatchTransformer
+    metadata: {name: cluster-wide}
+    target: {name: raftkms-keep-volumes}
+    patch: '[{"op": "add", "path": "/metadata/namespace", "value": ""}, {"op": "remove", "path": "/metadata/namespace"}]'

@@ -11,6 +11,7 @@ original=/original/home.tar
 drained=$volume/drained-for-stop
 # /tmp outlives a container, but not its pod.
 refused=/tmp/refused
+awaits_fix=/tmp/awaits-fix
 caught_up=/tmp/caught-up
 program=/opt/raftkms/bin/raftkms
 
@@ -75,13 +76,17 @@ place() { # NAME.NONCE
 }
 
 run() {
-  if [ ! -e "$refused" ]; then
+  pause=10
+  while [ ! -e "$refused" ]; do
+    make_private "$home"
+    tried=$(fingerprint)
     supervise
     case $code in
+      1[0-9]) await_fix ;;
       2[0-9]) echo "$code" >"$refused" ;;
       *) exit "$code" ;;
     esac
-  fi
+  done
   # Kubernetes restarts every container that ends. That would hide a failed disk, or repeat a refused start. So this one stays,
   # not ready, with its log, and open to `kubectl exec`.
   echo "The member refused for safety (exit code $(cat "$refused")), and is not started again in this pod. Look up its RK code in docs/messages.md." >&2
@@ -89,10 +94,27 @@ run() {
   while :; do sleep 1; done
 }
 
+# Changes whenever a file that an operator may edit changes.
+fingerprint() { find "$home" -path "$home/data" -prune -o -type f -printf '%p %C@\n' 2>/dev/null | cksum; }
+
+# Keeps the container open to `kubectl exec` until a file changes. The cause may be outside the home, such as a wrong clock, so the
+# wait also ends after a back-off like that of Kubernetes.
+await_fix() {
+  trap 'exit 0' TERM
+  touch "$awaits_fix"
+  echo "The member cannot start (exit code $code). Fix the error above with kubectl exec." \
+    "The next attempt is in $pause s, or when a file in $home changes." >&2
+  waited=0
+  while [ "$waited" -lt "$pause" ] && [ "$(fingerprint)" = "$tried" ]; do
+    sleep 1
+    waited=$((waited + 1))
+  done
+  pause=$((pause < 150 ? pause * 2 : 300))
+}
+
 # Runs the member until it ends, and sets code.
 supervise() {
-  rm -f "$caught_up"
-  make_private "$home"
+  rm -f "$caught_up" "$awaits_fix"
   # shellcheck disable=SC3045 # dash has it; a core dump would contain the key
   ulimit -c 0
   "$program" start -c "$home/raftkms.toml" &
@@ -106,10 +128,14 @@ supervise() {
   wait "$member" || code=$?
 }
 
+# A mistake in raftkms.toml (10) keeps the probe from asking. A restart would then stop a member that still signs.
+alive() { [ -e "$refused" ] || [ -e "$awaits_fix" ] || cluster status >/dev/null || [ "$?" -eq 10 ]; }
+
 # An update and an eviction wait for this: the cluster is healthy, the member's keys work and its shares fit, and since its start it
 # has reached the others. The state of a single chain does not count. An older image has no line about health, so its first line is used.
 ready() {
   [ ! -e "$refused" ] || fail "the member refused for safety: see its log"
+  [ ! -e "$awaits_fix" ] || fail "the member cannot start: see its log"
   status=$(cluster status)
   verdict=$(echo "$status" | grep -E '^(NOT )?HEALTHY' || echo "$status" | sed -n 1p)
   case $verdict in
@@ -127,7 +153,7 @@ ready() {
 }
 
 drain() {
-  if [ -e "$refused" ] || [ -e "$home/data/drained" ]; then return; fi
+  if [ -e "$refused" ] || [ -e "$awaits_fix" ] || [ -e "$home/data/drained" ]; then return; fi
   touch "$drained"
   # A refusal would not keep the pod, so the member hands over even if its share is needed. An older image lacks the option.
   case $("$program" cluster drain --help) in *--allow-outage*) set -- --allow-outage ;; esac
@@ -142,8 +168,7 @@ drain() {
 
 case ${1:-} in
   await-home) await_home ;;
-  identity | stage | run | ready | drain) "$1" ;;
+  identity | stage | run | alive | ready | drain) "$1" ;;
   place) place "$2" ;;
-  alive) [ -e "$refused" ] || cluster status >/dev/null ;;
   *) fail "usage: member.sh await-home | identity | stage | place NAME.NONCE | run | alive | ready | drain" ;;
 esac

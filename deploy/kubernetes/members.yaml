@@ -1,10 +1,3 @@
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: raftkms
-  labels:
-    pod-security.kubernetes.io/enforce: restricted
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -13,10 +6,13 @@ spec:
   serviceName: raftkms
   # Scaling adds and removes no member: that is the work of `cluster add` and `cluster remove`.
   replicas: 3
-  # The first start needs all members at once. An update still takes one after the other.
+  # The first start needs all members at once.
   podManagementPolicy: Parallel
+  # A rolling update ignores the disruption budget, and would stop a second member while one is down. Run `update` after each change.
   updateStrategy:
-    type: RollingUpdate
+    type: OnDelete
+    # Removes these settings from an existing StatefulSet, which would otherwise refuse the type.
+    rollingUpdate: null
   minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
@@ -144,7 +140,7 @@ spec:
           requests:
             storage: 10Gi
 ---
-# A drain of nodes evicts a member only while the two others are ready.
+# `update` and a drain of nodes can evict a member only while all others are ready.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

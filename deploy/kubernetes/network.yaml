@@ -60,10 +60,15 @@ spec:
         - {port: 26673, protocol: TCP}
         - {port: 26674, protocol: TCP}
         - {port: 26675, protocol: TCP}
+    # DNS at any address: NodeLocal DNSCache and GKE's Cloud DNS answer on the node, where no selector matches.
+    - ports:
+        - {port: 53, protocol: UDP}
+        - {port: 53, protocol: TCP}
+    # OpenShift's DNS service forwards to port 5353, and a policy sees the pod's port.
     - to:
         - namespaceSelector:
             matchLabels:
-              kubernetes.io/metadata.name: kube-system
+              kubernetes.io/metadata.name: openshift-dns
       ports:
-        - {port: 53, protocol: UDP}
-        - {port: 53, protocol: TCP}
+        - {port: 5353, protocol: UDP}
+        - {port: 5353, protocol: TCP}

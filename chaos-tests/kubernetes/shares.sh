@@ -1,0 +1,62 @@
+# Sourced by chaos-tests/suites/kubernetes: 3 of 4 shares, installed by Helm, with the nodes of cosmos-operator and cosmopilot.
+# shellcheck shell=bash disable=SC2016,SC2154 # jq has variables of its own; the suite sets the others
+
+make_homes 4 --threshold 3 --allow-even
+check "Helm installs four members" helm install raftkms "$chart" --set replicas=4
+for pod in "${all[@]}"; do start "$pod"; done
+check "they start" first_start "${all[@]}"
+becomes_ready "${all[@]}"
+./container raftkms-0 member sh -c 'cat >/tmp/state.json' <<<'{"height": "5", "round": 0, "step": 3}'
+check "and get the state" member raftkms-0 state import --chain-id trial-1 --old-signer-stopped /tmp/state.json
+
+# The operators do not run here. This makes a pod from the fields that each of them copies into its pod.
+fields() { { echo 'apiVersion: trial/v1' && echo 'kind: Node' && cat "$manifests/relay-$1.yaml"; } | as_json | jq -r "$2"; } # OPERATOR FILTER
+make_pod() { # OPERATOR FILTER
+  fields "$@" | jq --arg name "$1" '. * {apiVersion: "v1", kind: "Pod", metadata: {name: $name}, spec: {automountServiceAccountToken: false}}' |
+    kubectl create --validate=strict -f - -o json | jq -e '.metadata.labels["raftkms-relay"] == "true"'
+}
+signs_above() { member raftkms-0 cluster status --json | jq -e --argjson height "$1" '.chains[0].signs and .keys[0].mark.height > $height'; }
+set_image() { helm upgrade raftkms "$chart" --reuse-values --set "image.tag=$1"; }
+
+check "cosmos-operator: the node stays the first container" prints '^node$' fields cosmos-operator '.spec.podTemplate.containers[0].name'
+check "the relay's container is valid" make_pod cosmos-operator '.spec.podTemplate | {metadata, spec: {containers: .containers[1:], volumes}}'
+start_node cosmos-operator "$(fields cosmos-operator '.spec.chain.config.overrides | split("\"")[1]')" 6
+check "and the node signs through it" eventually signs_above 10
+check "helm upgrade names the next command" prints deploy/kubernetes/update set_image second
+check "update restarts one holder at a time" update_all
+check "all four" prints '^4$' grep -c . evicted
+check "no vote was lost" lost_no_vote
+
+check "cosmopilot: the relay's container is valid" make_pod cosmopilot \
+  '{metadata, spec: {containers: [.spec.config.sidecars[] | {name, image, command, env, resources, securityContext}]}}'
+start_node cosmopilot "$(fields cosmopilot '.spec.config.override["config.toml"].priv_validator_laddr')" 20000
+check "and the node signs through it" eventually signs_above 20005
+
+share=pods/raftkms-3/home/home/secrets/trial-1-consensus.share
+cp "$share" old.share
+check "the shares are refreshed" member raftkms-0 cluster shares refresh
+check "a third image is set" set_image third
+hook raftkms-3 >/dev/null
+end raftkms-3 TERM
+cat old.share >"$share"
+forget raftkms-3
+start raftkms-3
+check "a member with an old share is not ready" eventually refuses "member d cannot sign" probe raftkms-3 readiness
+check "so no other holder can be evicted" refuses "disruption budget" evict raftkms-0
+report_ready raftkms-3 True
+check "update waits for it, even if Kubernetes takes it for ready" update_refuses "member d cannot sign"
+# The script of an older release does not notice such a share.
+cp pods/raftkms-3/scripts/member.sh member.sh
+sed -i '/WARNING: member/d' pods/raftkms-3/scripts/member.sh
+check "and even if its probe passes, also with --allow-outage" update_refuses "needs 3 shares that fit" --allow-outage
+mv member.sh pods/raftkms-3/scripts/member.sh
+for pod in "${all[@]:0:3}"; do check "$pod consents to the repair" member "$pod" cluster shares repair d; done
+check "then the update finishes" update_all
+check "no vote was lost" lost_no_vote
+
+for pod in "${all[@]:0:3}"; do
+  check "$pod consents to 4 of 4" member "$pod" cluster shares reshare --threshold 4 --holders a,b,c,d --allow-no-spare
+done
+kubectl rollout restart statefulset raftkms >/dev/null
+check "without a spare share, update refuses" update_refuses "needs --allow-outage"
+check "unless the outage is allowed" update_all --allow-outage

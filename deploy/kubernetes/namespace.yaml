@@ -1,0 +1,11 @@
+# Apply this once, before the rest: kubectl apply -f namespace.yaml
+# Deleting a namespace deletes its volumes. So kustomization.yaml leaves it out, and Argo CD and Flux are told to keep it.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: raftkms
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled

@@ -1,0 +1,44 @@
+# Adds the relay to a ChainNode of cosmopilot. Set the image, and merge these fields into your manifest.
+# The ChainNode must have neither `validator` nor `cosmosigner`: with those, cosmopilot gives the node a key or another signer.
+metadata:
+  # The pod inherits this label.
+  labels:
+    raftkms-relay: "true"
+spec:
+  config:
+    override:
+      config.toml:
+        priv_validator_laddr: tcp://127.0.0.1:26658
+    sidecars:
+      - name: raftkms-relay
+        image: raftkms:0.1.0
+        # A sidecar of cosmopilot cannot mount a Secret or a volume of its own. So the home comes from the environment, and is
+        # unpacked in memory: on the data volume, the relay's key would be in every snapshot.
+        env:
+          - name: RELAY_HOME
+            valueFrom:
+              secretKeyRef: {name: raftkms-relay, key: relay.tar.base64}
+        command:
+          - sh
+          - -ec
+          - |
+            ulimit -c 0
+            umask 077
+            mkdir -p /dev/shm/raftkms-relay
+            printf %s "$RELAY_HOME" | base64 -d | tar -C /dev/shm/raftkms-relay -xf -
+            unset RELAY_HOME
+            chmod -R go= /dev/shm/raftkms-relay
+            exec /opt/raftkms/bin/raftkms relay -c /dev/shm/raftkms-relay/relay.toml
+        resources:
+          requests: {cpu: 100m, memory: 256Mi}
+          limits: {memory: 512Mi}
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 26670
+          runAsGroup: 26670
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities:
+            drop: [ALL]
+          seccompProfile:
+            type: RuntimeDefault

@@ -1,0 +1,53 @@
+# Adds the relay to a CosmosFullNode of cosmos-operator. Set the image, and merge these fields into your manifest.
+spec:
+  # The type for a node with a remote signer. It delays the node's start by 10 s, so the relay is up first.
+  type: Sentry
+  chain:
+    config:
+      # A Sentry would listen for its signer on all addresses. Some forks spell the key with dashes.
+      overrides: |
+        priv_validator_laddr = "tcp://127.0.0.1:26658"
+        priv-validator-laddr = "tcp://127.0.0.1:26658"
+  podTemplate:
+    metadata:
+      labels:
+        raftkms-relay: "true"
+    containers:
+      # The operator takes the first container for the node when it looks for a chain upgrade.
+      - name: node
+      # Not an init container: the operator does not know restartPolicy, so the node would wait for the relay to exit.
+      - name: raftkms-relay
+        image: raftkms:0.1.0
+        # A relay has no state to protect, so it begins with the Secret's files each time.
+        command:
+          - sh
+          - -ec
+          - |
+            ulimit -c 0
+            umask 077
+            mkdir -p /relay/home
+            tar -C /relay/home -xf /original/relay.tar
+            chmod -R go= /relay/home
+            exec /opt/raftkms/bin/raftkms relay -c /relay/home/relay.toml
+        resources:
+          requests: {cpu: 100m, memory: 256Mi}
+          limits: {memory: 512Mi}
+        securityContext:
+          runAsNonRoot: true
+          runAsUser: 26670
+          runAsGroup: 26670
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          capabilities:
+            drop: [ALL]
+          seccompProfile:
+            type: RuntimeDefault
+        volumeMounts:
+          - {name: raftkms-relay-original, mountPath: /original, readOnly: true}
+          - {name: raftkms-relay-home, mountPath: /relay}
+    volumes:
+      - name: raftkms-relay-original
+        secret:
+          secretName: raftkms-relay
+      - name: raftkms-relay-home
+        emptyDir: {medium: Memory, sizeLimit: 1Mi}
