@@ -43,6 +43,8 @@ program() { systemctl show -p ExecStart --value "$unit" | sed -n 's/^{ path=\([^
 
 raftkms() { runuser -u raftkms -- "$(program)" "$@" </dev/null 9>&-; }
 
+version() { raftkms version | sed -n 1p; }
+
 status() { raftkms cluster status -c "$home/$config"; }
 
 # Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`. An older raftkms has no line about
@@ -181,10 +183,11 @@ existing_program() {
   if [ -z "$(program)" ]; then
     [ -x /opt/raftkms/bin/raftkms ] || fail "raftkms is not installed: name a .deb or .tar.gz"
     install -m 644 "/opt/raftkms/deploy/systemd/$unit.service" /etc/systemd/system/
+    exclude_from_needrestart
     systemctl daemon-reload
   fi
   getent passwd raftkms >/dev/null || useradd --system --user-group --home-dir "$home" --no-create-home --shell /usr/sbin/nologin raftkms
-  raftkms version
+  version
 }
 
 # A program that a member or relay of this host has run is changed by upgrade.sh only.
@@ -215,8 +218,9 @@ install_package() { # deb|tarball SUM; reads the package
   [ "$(sha256sum <"$download/raftkms.$1" | cut -c1-64)" = "$2" ] || fail "the package did not arrive whole"
   if [ "$1" = deb ]; then
     [ "$(dpkg-deb -f "$download/raftkms.deb" Package)" = raftkms ] || fail "this is no package of raftkms"
+    install_dependencies "$download/raftkms.deb"
     note_change
-    quietly dpkg -i "$download/raftkms.deb"
+    quietly dpkg --force-confold -i "$download/raftkms.deb"
     rm -f /etc/systemd/system/raftkms{,-relay}.service
     [ "$(readlink /usr/local/bin/raftkms)" != /opt/raftkms/bin/raftkms ] || rm /usr/local/bin/raftkms
   else
@@ -229,6 +233,9 @@ install_package() { # deb|tarball SUM; reads the package
       quietly ls "$place.partial"/deploy/systemd/raftkms{,-relay}.service
       sync -f "$place.partial"
       mv -T "$place.partial" "$place"
+    else
+      # The Java that it ran on may have been removed since.
+      quietly "$place/bin/raftkms" version
     fi
     note_change
     if [ -h /opt/raftkms ] && [ "$(readlink /opt/raftkms)" != "${place##*/}" ]; then
@@ -236,6 +243,7 @@ install_package() { # deb|tarball SUM; reads the package
     fi
     link "${place##*/}" /opt/raftkms
     link /opt/raftkms/bin/raftkms /usr/local/bin/raftkms
+    exclude_from_needrestart
     for file in raftkms.service raftkms-relay.service; do
       install -m 644 "$place/deploy/systemd/$file" "/etc/systemd/system/$file.new"
       mv -T "/etc/systemd/system/$file.new" "/etc/systemd/system/$file"
@@ -249,6 +257,22 @@ install_package() { # deb|tarball SUM; reads the package
   done
   rm -rf "$download"
   trap - EXIT
+}
+
+# Installs what the package needs and the host lacks, such as Java. needrestart must not restart a member or a validator node meanwhile.
+install_dependencies() { # DEB
+  local needed
+  needed=$(dpkg-deb -f "$1" Pre-Depends)
+  if [ -z "$needed" ] || dpkg --no-act -i "$1" >/dev/null 2>&1; then return; fi
+  # A new host has no package lists. If a source fails here, the next command says whether that matters.
+  apt-get update >/dev/null 2>&1 </dev/null 9>&- || true
+  DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 quietly apt-get satisfy -y --no-remove --no-install-recommends "$needed"
+}
+
+# Older tarballs lack the file. The copy has another name than the package's file, which a purge deletes.
+exclude_from_needrestart() {
+  local file=/opt/raftkms/deploy/needrestart/raftkms.conf
+  [ ! -f "$file" ] || install -D -m 644 "$file" /etc/needrestart/conf.d/raftkms-tarball.conf
 }
 
 # From here on the service runs another program than the installed one.
@@ -300,5 +324,5 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   fi
   echo "$2 $(invocation)" >"$notes/$unit.done"
   rm "$notes/$unit.unfinished"
-  raftkms version
+  version
 }
