@@ -4,6 +4,10 @@
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 
+# The program has no CAs of its own, and Debian's slim image has none either.
+RUN [ -s /etc/ssl/certs/ca-certificates.crt ] || ! command -v apt-get \
+  || { apt-get update -q && apt-get install -y -q --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*; }
+
 # A number nobody else has: files on volumes are owned by it on the host as well.
 RUN groupadd --gid 26670 raftkms \
   && useradd --uid 26670 --gid 26670 --home-dir /var/lib/raftkms --no-create-home --shell /usr/sbin/nologin raftkms \
