@@ -211,16 +211,18 @@ endpoints() { kubectl get endpointslices -o json | jq '[.items[].endpoints[]? | 
 
 stopping() { kubectl get pods -o json | jq -r '.items[].metadata | select(.deletionTimestamp) | .name'; }
 none_is_stopping() { stopping >stopped && ! grep . stopped; }
-restart() { # POD
-  hook "$1" >/dev/null || true
-  end "$1" TERM && forget "$1" && start "$1"
+# As with a kubelet, a failed hook does not keep the container.
+stop() { # POD
+  hook "$1" >"pods/$1/hook.log" 2>&1 || true
+  end "$1" TERM
 }
+restart() { stop "$1" && forget "$1" && start "$1"; }
 
 # Runs `update`, and restarts the pods that it evicts. Fails if two stop at once. The file "evicted" gets their order.
 update_all() { # ARGUMENT...
   local job pod
   : >evicted
-  update --wait 120 "$@" &
+  update "$@" &
   job=$!
   while kill -0 "$job" 2>/dev/null; do
     for pod in $(stopping); do

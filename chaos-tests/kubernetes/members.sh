@@ -107,10 +107,9 @@ check "all have the new image" prints '^(raftkms:second ?){3}$' kubectl get pods
 check "a second run has nothing to do" prints '^All 3 pods' update --wait 30
 
 set_image broken
-check "an image that does not start: update ends after one pod" refuses "is stopping" update --wait 10
+check "an image that does not start: update ends after one pod" eventually refuses "is stopping" update --wait 0
 first=$(stopping)
-hook "$first" >/dev/null
-end "$first" TERM
+stop "$first"
 forget "$first"
 admit "$first"
 check "and stops no second one when it is run again" update_refuses "$first is not ready"

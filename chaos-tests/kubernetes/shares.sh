@@ -36,8 +36,7 @@ share=pods/raftkms-3/home/home/secrets/trial-1-consensus.share
 cp "$share" old.share
 check "the shares are refreshed" member raftkms-0 cluster shares refresh
 check "a third image is set" set_image third
-hook raftkms-3 >/dev/null
-end raftkms-3 TERM
+stop raftkms-3
 cat old.share >"$share"
 forget raftkms-3
 start raftkms-3
