@@ -36,7 +36,7 @@
 
     <ratis.version>3.3.0</ratis.version>
     <!-- The newest 4.2 whose native epoll jars are on Maven Central. -->
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jblst.version>0.3.17</jblst.version>
     <protobuf.version>4.36.2</protobuf.version>
@@ -50,9 +50,9 @@
     <jna.version>5.19.1</jna.version>
     <awssdk.version>2.59.7</awssdk.version>
     <google-auth.version>1.58.0</google-auth.version>
-    <vertx.version>5.1.6</vertx.version>
+    <vertx.version>5.2.3</vertx.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.6</logback.version>
+    <logback.version>1.6.10</logback.version>
     <errorprone-annotations.version>2.42.0</errorprone-annotations.version>
 
     <junit.version>5.14.4</junit.version>
