@@ -108,10 +108,14 @@ class ProgramTest {
 
     @Test
     void showsItsVersion() throws Exception {
-        assertThat(CommandRun.in(directory, "version").out()).startsWith("raftkms ");
+        assertThat(CommandRun.in(directory, "version").out())
+                .startsWith("raftkms ")
+                .hasLineCount(1);
         assertThat(CommandRun.in(directory, "--version").out()).startsWith("raftkms ");
         String json = CommandRun.in(directory, "version", "--json").out();
         assertThat(new ObjectMapper().readTree(json).get("version").asText()).isNotBlank();
+        assertThat(new ObjectMapper().readTree(json).get("builder").isNull()).isTrue();
+        assertThat(new ObjectMapper().readTree(json).get("linked_libraries")).isEmpty();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.raftkms.signer.cli.console;
 
 import io.raftkms.consensus.message.ExitCode;
 import io.raftkms.signer.service.OwnProgram;
+import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,8 +16,8 @@ public final class VersionCommand implements Callable<Integer> {
     @Mixin
     private ResultOption result;
 
-    /** What {@code version --json} prints. */
-    record Version(String version, String java) {}
+    /** What {@code version --json} prints. On a JVM, the builder is null and there are no libraries. */
+    record Version(String version, String java, BuildPart builder, List<BuildPart> linkedLibraries) {}
 
     /** For {@code --version}. */
     static final class Provider implements IVersionProvider {
@@ -31,9 +33,15 @@ public final class VersionCommand implements Callable<Integer> {
     }
 
     @Override
-    public Integer call() {
-        Version version = new Version(number(), Runtime.version().toString());
-        result.print(version, out -> out.println("raftkms " + version.version() + " (" + OwnProgram.runtime() + ")"));
+    public Integer call() throws IOException {
+        List<BuildPart> parts = BuildPart.ofThisProgram();
+        Optional<BuildPart> builder = parts.stream().findFirst();
+        List<BuildPart> libraries = parts.stream().skip(1).toList();
+        result.print(new Version(number(), Runtime.version().toString(), builder.orElse(null), libraries), out -> {
+            out.println("raftkms " + number() + " (" + OwnProgram.runtime() + ")");
+            builder.ifPresent(part -> out.println("builder: " + part.describe()));
+            libraries.forEach(part -> out.println("C library: " + part.describe()));
+        });
         return ExitCode.OK.code();
     }
 }
