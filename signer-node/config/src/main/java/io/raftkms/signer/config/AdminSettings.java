@@ -17,11 +17,12 @@ public record AdminSettings(Path socket) {
             "socket",
             ValueTypes.file(),
             Path.of("data/admin.sock"),
-            "Unix socket for `state`, `cluster` and other commands; created with mode 0600. The whole path has at most "
-                    + SocketPath.MAX_BYTES + " bytes.");
+            "Path of the Unix socket that `state`, `cluster` and other commands connect to. It is created with"
+                    + " mode 0600. The full path can be at most " + SocketPath.MAX_BYTES + " bytes long.");
 
     static final Table TABLE =
-            new Table("[admin]", "Accepts commands from this machine over a unix socket.", List.of(SOCKET));
+            new Table("[admin]",
+                    "The Unix socket on which the member accepts commands from its own host.", List.of(SOCKET));
 
     static Optional<AdminSettings> read(Section section) {
         section.read(SOCKET)
@@ -30,7 +31,7 @@ public record AdminSettings(Path socket) {
                         SOCKET,
                         MessageCode.SOCKET_PATH_TOO_LONG,
                         SocketPath.tooLong(socket)
-                                + "; choose a shorter one, as in [admin] socket = \"/run/raftkms/admin.sock\""));
+                                + "; choose a shorter path, such as [admin] socket = \"/run/raftkms/admin.sock\""));
         return section.ifSound(() -> new AdminSettings(section.value(SOCKET)));
     }
 }

@@ -26,34 +26,33 @@ public record AuditSettings(
             "enabled",
             ValueTypes.bool(),
             true,
-            "Whether decisions, released signatures and refusals are recorded in `data/audit/`. Signing never waits for"
-                    + " it.");
+            "Record decisions, released signatures and refusals in `data/audit/`. Signing never waits for the"
+                    + " audit log.");
     static final Key<Path> ANCHOR = Key.optional(
             "anchor",
             ValueTypes.file(),
             Path.of("data/audit.anchor"),
-            "File with the head of the hash chain, replaced every second; its directory must exist. Put it on another"
-                    + " disk or share: it then reveals a chain that was cut off at its end.");
+            "File to which the head of the hash chain is written every second. Its directory must exist. Put it on"
+                    + " a different disk or a network share to detect a truncated audit log.");
     static final Key<Integer> FILE_MIB = Key.optional(
             "max_file_mib",
             ValueTypes.integer(1, MAX_FILE_MIB),
             64,
-            "When a file reaches this size, a new one is started.");
+            "Start a new file when the current file reaches this size.");
     static final Key<Integer> FILES = Key.optional(
             "max_files",
             ValueTypes.integer(2, MAX_FILES),
             32,
-            "Number of files to keep; beyond it, the oldest is removed.");
+            "Number of files to keep. The oldest files are deleted first.");
     static final Key<Integer> MAX_AGE_DAYS = Key.optional(
             "max_age_days",
             ValueTypes.integer(0, MAX_DAYS),
             0,
-            "Files not written to for this many days are removed; 0 keeps them regardless of age.");
+            "Delete files that have not been written to for this many days. 0 disables the age limit.");
 
     static final Table TABLE = new Table(
             "[audit]",
-            "Records what was decided, released and refused in a hash chain; docs/audit.md explains how to read and"
-                    + " check it.",
+            "The [audit log](../operate/audit.md) records decisions, released signatures and refusals in a hash chain.",
             List.of(ENABLED, ANCHOR, FILE_MIB, FILES, MAX_AGE_DAYS));
 
     static Optional<AuditSettings> read(Section section) {

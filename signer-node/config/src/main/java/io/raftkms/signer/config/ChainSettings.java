@@ -49,13 +49,13 @@ public record ChainSettings(
             Optional.of(new KeyFormat.Hex()),
             "`{ type = \"hex\" }`",
             Optional.empty(),
-            "How a start shows the chain's public keys in its log, as tmkms does; see the table below.");
+            "Format in which the chain's public keys are logged at startup, as in tmkms. See the next table.");
     static final Key<Boolean> SHARED_KEY = Key.optional(
             "shared_key",
             ValueTypes.bool(),
             false,
-            "Must be `true` if several `[[validator]]` of this chain share one key: a second node for a validator can"
-                    + " be intended, or be a forgotten one. The cluster signs the same bytes for all of them.");
+            "Allow several `[[validator]]` tables of this chain to use the same key. This setting confirms that"
+                    + " the second node is intentional. The cluster signs the same bytes for all nodes.");
     static final Key<Network> NETWORK = Key.unset(
             "network",
             ValueTypes.text(200)
@@ -64,72 +64,74 @@ public record ChainSettings(
                             ChainSettings::readNetwork,
                             network -> ValueTypes.quoted(network.name())),
             "upstream CometBFT",
-            "The fork of CometBFT that the chain's nodes run; docs/networks.md says which networks need it. Set it on all"
-                    + " members. In a file named `tmkms.toml`, a known chain id sets it.");
+            "The CometBFT fork that the chain's nodes run. See [which networks need it](networks.md). Set it on"
+                    + " all members. In a file named `tmkms.toml`, it is set automatically for known chain ids.");
     static final Key<Boolean> RAW_BYTES = Key.unset(
             "raw_bytes",
             ValueTypes.bool(),
-            "as `network` says",
-            "The older form of `network`: `true` means `" + NetworkSetting.line(Network.ofRawBytes()) + "`.");
+            "depends on `network`",
+            "Older alternative to `network`: `true` is the same as `" + NetworkSetting.line(Network.ofRawBytes())
+                    + "`.");
     static final Key<String> ADDRESS_PREFIX = Key.unset(
             "address_prefix",
             ValueTypes.matching(AddressPrefix.FORM, AddressPrefix.PATTERN),
             "from `key_format` or a known chain id",
-            "The bech32 prefix of the chain's consensus addresses. The status then also shows the validator's address as"
-                    + " explorers do.");
+            "Bech32 prefix of the chain's consensus addresses. The status uses it to show the validator's address"
+                    + " in the format of block explorers.");
     static final Key<Boolean> GUESS_VOTES = Key.optional(
             "guess_votes",
             ValueTypes.bool(),
             false,
-            "For members in several data centers: reserve a vote before the node asks for it, so that it does not wait for"
-                    + " the other sites. docs/getting-started.md has the price and says who must not use it. Set it on all"
-                    + " members.");
+            "Reserve each vote before the node requests it, so that the vote does not wait for other data centers."
+                    + " Read [the risks](../operate/guess-votes.md) first: some validators must not use it. Set it"
+                    + " on all members.");
     static final Key<List<URI>> RPC = Key.unset(
             "rpc",
             ValueTypes.oneOrList(HttpAddress.TYPE, 8),
             "commits are not read",
-            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new commit, and"
-                    + " reports missing votes, a halted chain, a validator outside the validator set, and signatures that"
-                    + " this cluster did not make; docs/audit.md explains it. With a list, the leader asks every address"
-                    + " for its height once a second and reads from the node that has the newest block.");
+            "RPC address of a node of the chain, or a list of up to 8 addresses. The leader reads every new"
+                    + " commit. It reports missing votes, a halted chain, a validator outside the validator set,"
+                    + " and [signatures from another signer](../operate/audit.md). With a list, the leader polls"
+                    + " each address once a second and reads from the node with the newest block.");
     static final Key<Path> RPC_CA = Key.unset(
             "rpc_ca",
             ValueTypes.path(),
-            "only the CAs of this host",
-            "PEM file of CA certificates that are also trusted for the `https` addresses in `rpc`. An unusable file causes a"
-                    + " warning, and the member still signs.");
+            "only the host's CAs",
+            "PEM file of additional CA certificates to trust for the `https` addresses in `rpc`. If the file is"
+                    + " unusable, the member logs a warning and keeps signing.");
 
     static final Key<Boolean> STOP_ON_FOREIGN_SIGNATURE = Key.optional(
             "stop_on_foreign_signature",
             ValueTypes.bool(),
             false,
-            "Whether a commit with a signature that this cluster did not make pauses the key on all members, until"
-                    + " `raftkms resume`. Needs `rpc`.");
+            "Pause the key on all members if a commit shows that another signer has used it. The key stays paused"
+                    + " until you run `raftkms resume`. Requires `rpc`.");
     static final Key<Boolean> IN_CLUSTER = Key.optional(
             "in_cluster",
             ValueTypes.bool(),
             false,
-            "Set it if the cluster defines this chain, and this file only adds a `[[validator]]` with a unix socket or"
-                    + " its own `secret_key`. The chain then needs no key under `[providers]`.");
+            "Set to `true` if the cluster defines this chain, and this file only adds a `[[validator]]` with a"
+                    + " Unix socket or its own `secret_key`. The chain then needs no key under `[providers]`.");
     static final Key<Boolean> SIGN_EXTENSIONS =
-            Key.unused("sign_extensions", ValueTypes.bool(), "Extensions are signed whenever the node asks for it.");
+            Key.unused("sign_extensions", ValueTypes.bool(),
+                    "Vote extensions are signed whenever the node requests them.");
     static final Key<Path> STATE_FILE = Key.unset(
             "state_file",
             ValueTypes.pathAsWritten(),
             "",
-            "State file of tmkms. raftkms does not use it for signing: `start` and `config check` show where it is, its"
-                    + " height, and the `state import` command that imports it once. tmkms resolves a relative path in"
-                    + " the directory where it was started, so raftkms searches the directory of this file and the"
-                    + " current one.");
+            "The tmkms state file. raftkms does not use it for signing. `start` and `config check` print its"
+                    + " location, its height, and the `state import` command to import it. A relative path is"
+                    + " looked up in both the home directory and the current directory, because tmkms resolves it"
+                    + " against its working directory.");
     static final Key<Object> STATE_HOOK = Key.unsupported(
             "state_hook",
             MessageCode.STATE_HOOK_UNSUPPORTED,
-            "not supported: only the replicated ledger knows what was signed last. Remove the key; to set a minimum"
-                    + " height once, run \"raftkms state init --height\"");
+            "not supported: the last signed position always comes from the replicated ledger. Remove this setting."
+                    + " To set a minimum height once, run \"raftkms state init --height\"");
 
     static final Table TABLE = new Table(
             "[[chain]]",
-            "One for each chain to sign on.",
+            "A chain to sign for. Add one table per chain.",
             List.of(
                     ID,
                     KEY_FORMAT,
@@ -191,13 +193,14 @@ public record ChainSettings(
         boolean stops = section.read(STOP_ON_FOREIGN_SIGNATURE).orElse(false);
         if (stops && !section.has(RPC)) {
             section.problem(
-                    STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT, "needs rpc, to read commits from");
+                    STOP_ON_FOREIGN_SIGNATURE, MessageCode.CONFIGURATION_CONFLICT,
+                            "needs rpc, because it has to read the chain's commits");
         }
         if (section.has(RPC_CA) && !section.has(RPC)) {
             section.problem(
                     RPC_CA,
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "needs rpc; for a chain that the cluster defines, use --rpc-ca of `raftkms chain set`");
+                    "needs rpc; for a chain that the cluster defines, use `raftkms chain set` with --rpc-ca");
         }
         section.read(ID).ifPresent(chain -> {
             Optional<Path> named = section.read(STATE_FILE);
@@ -245,10 +248,10 @@ public record ChainSettings(
         if (known.isEmpty() || section.has(NETWORK) || section.read(IN_CLUSTER).orElse(false)) {
             return Optional.empty();
         }
-        String chain = section.value(ID) + " is a chain of " + known.get().title();
+        String chain = section.value(ID) + " belongs to " + known.get().title();
         String line = NetworkSetting.line(known.get());
         if (section.reading().file().endsWith(FILE_OF_TMKMS) && !section.has(RAW_BYTES)) {
-            section.notice(ID, chain + ", so it has " + line);
+            section.notice(ID, chain + ", so raftkms uses " + line);
             return known;
         }
         section.probableMistake(
@@ -297,7 +300,7 @@ public record ChainSettings(
             HEX
         }
 
-        private static final String PREFIX_FORM = "1-83 visible ASCII characters, letters all of one case";
+        private static final String PREFIX_FORM = "1-83 visible ASCII characters, without mixing upper and lower case";
 
         /** Prefixes of live chains contain colons and underscores. */
         private static final ValueType<String> PREFIX = ValueTypes.text(200)
@@ -311,16 +314,16 @@ public record ChainSettings(
 
         static final Key<Type> TYPE = Key.required("type", ValueTypes.oneOf(Type.class), "How public keys are shown.");
         static final Key<String> ACCOUNT_PREFIX =
-                Key.unset("account_key_prefix", PREFIX, "needed for `bech32`", "Prefix of account keys.");
+                Key.unset("account_key_prefix", PREFIX, "required for `bech32`", "Prefix of account keys.");
         static final Key<String> CONSENSUS_PREFIX = Key.unset(
                 "consensus_key_prefix",
                 PREFIX,
-                "needed for `bech32`",
-                "Prefix of consensus keys, as `cosmosvalconspub`.");
+                "required for `bech32`",
+                "Prefix of consensus keys, such as `cosmosvalconspub`.");
 
         static final Table TABLE = new Table(
                 "key_format = { … }",
-                "Inline table of `[[chain]]`: how its public keys are shown in the log.",
+                "An inline table in `[[chain]]`. It sets the format of the chain's public keys in the log.",
                 List.of(TYPE, ACCOUNT_PREFIX, CONSENSUS_PREFIX));
 
         private KeyFormatTable() {}
@@ -329,7 +332,7 @@ public record ChainSettings(
             if (section.read(TYPE).equals(Optional.of(Type.BECH32))) {
                 for (Key<String> prefix : List.of(ACCOUNT_PREFIX, CONSENSUS_PREFIX)) {
                     if (!section.has(prefix)) {
-                        section.problem(prefix, MessageCode.CONFIGURATION_MISSING_KEY, "type bech32 needs it");
+                        section.problem(prefix, MessageCode.CONFIGURATION_MISSING_KEY, "required when type is bech32");
                     }
                 }
             }

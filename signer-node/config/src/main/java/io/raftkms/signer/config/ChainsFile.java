@@ -27,7 +27,7 @@ public final class ChainsFile {
             ValueTypes.matching("hexadecimal digits", "(?:[a-z0-9_]{1,32}:)?(?:[0-9A-Fa-f]{2}){1,4000}+"),
             "The consensus key.");
     private static final Key<Integer> THRESHOLD =
-            Key.unset("threshold", ValueTypes.integer(2, 255), "a whole key", "How many shares sign together.");
+            Key.unset("threshold", ValueTypes.integer(2, 255), "a whole key", "Number of shares needed to sign.");
     private static final Key<List<String>> VALIDATORS = addresses("validators", "The nodes that members dial.");
     private static final Key<List<String>> RELAYS =
             addresses("relays", "The nodes that relays dial: NAME:PORT[,rpc=PORT|off].");
@@ -37,7 +37,7 @@ public final class ChainsFile {
 
     private static final Table CHAIN_TABLE = new Table(
             "[[chain]]",
-            "One for each chain.",
+            "One table per chain.",
             List.of(
                     ChainSettings.ID,
                     PUBLIC_KEY,

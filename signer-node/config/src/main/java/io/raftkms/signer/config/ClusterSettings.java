@@ -61,7 +61,8 @@ public record ClusterSettings(
 
     static final Key<String> ID = Key.required("id", CLUSTER_ID, "The cluster's id, as in `data/identity.json`.");
     static final Key<String> SELF =
-            Key.required("self", ClusterMemberTable.MEMBER_NAME, "This member's own name: one of the members below.");
+            Key.required("self", ClusterMemberTable.MEMBER_NAME,
+                    "Name of this member. It must match one of the `[[cluster.member]]` tables.");
     static final Key<Profile> PROFILE = Key.optional(
             "profile",
             ValueTypes.oneOf(Profile.class),
@@ -70,51 +71,52 @@ public record ClusterSettings(
     static final Key<Integer> TIMEOUT_MIN = Key.unset(
             "timeout_min_ms",
             ValueTypes.integer(50, 30_000),
-            "by `profile`",
-            "Instead of a profile: shortest timeout.");
+            "depends on `profile`",
+            "Minimum election timeout. Use it with `timeout_max_ms` instead of `profile`.");
     static final Key<Integer> TIMEOUT_MAX = Key.unset(
             "timeout_max_ms",
             ValueTypes.integer(50, 30_000),
-            "by `profile`",
-            "Instead of a profile: longest timeout, above the shortest.");
+            "depends on `profile`",
+            "Maximum election timeout. It must be greater than `timeout_min_ms`.");
     static final Key<Boolean> ALLOW_EVEN = Key.optional(
             "allow_even",
             ValueTypes.bool(),
             false,
-            "Start even if the number of voters is even: that tolerates no more failures than one voter fewer.");
+            "Allow an even number of voters. The extra voter adds no fault tolerance: four voters tolerate one"
+                    + " failure, the same as three.");
     static final Key<LinkMode> LINKS = Key.optional(
             "links",
             ValueTypes.oneOf(LinkMode.class),
             LinkMode.ALL,
-            "Which members connect to the validator nodes. `leader` is for nodes with the old accept loop (v0.34,"
-                    + " v0.37.0-10, v0.38.0-5), where each parked connection of a dead member costs 3 s at the next"
-                    + " takeover.");
+            "Which members connect to the validator nodes. Use `leader` for nodes with the old accept loop (v0.34,"
+                    + " v0.37.0-10, v0.38.0-5). During a failover, these nodes lose 3 s on each waiting connection"
+                    + " from a failed member.");
     static final Key<Boolean> NEVER_LEADER = Key.optional(
             "never_leader",
             ValueTypes.bool(),
             false,
-            "This member votes and replicates, and leads only while no other member can: for a site that is far from"
-                    + " the others.");
+            "Let this member lead only when no other member can. It still takes part in elections and replicates"
+                    + " the log. Use it for a site that is far from the others.");
     static final Key<String> BIND = Key.unset(
             "bind",
             ClusterMemberTable.HOST,
-            "this member's `host` if that is an address, else `0.0.0.0`",
-            "Address to bind the Raft and peer ports to, if it differs from the advertised host: behind NAT, in"
-                    + " Kubernetes.");
+            "this member's `host` if it is an IP address, otherwise `0.0.0.0`",
+            "Address to bind the Raft and peer ports to, if it differs from the advertised host, for example"
+                    + " behind NAT or in Kubernetes.");
     static final Key<Boolean> WARM_UP = Key.optional(
             "warm_up",
             ValueTypes.bool(),
             true,
-            "On a JVM, first sign with a throw-away key for a while, so that the code is already compiled for the first"
-                    + " votes; this takes one processor for some seconds. Use `false` if several members share a"
-                    + " machine. The native program ignores it.");
+            "On a JVM, sign with a temporary key at startup so that the code is compiled before the first votes."
+                    + " This uses one CPU core for a few seconds. Set to `false` if several members share a host."
+                    + " The native program ignores it.");
     static final Key<List<Entry<Member>>> MEMBERS = Key.required(
             "member", ValueTypes.tables(ClusterMemberTable.TABLE, ClusterMemberTable::read), "The members.");
 
     static final Table TABLE = new Table(
             "[cluster]",
-            "The cluster that this member belongs to; the same on all members except for `self`, `bind` and `never_leader`. Without this"
-                    + " table the process is a cluster of one.",
+            "The cluster that this member belongs to. Use the same values on all members, except for `self`,"
+                    + " `bind` and `never_leader`. Without this table, raftkms runs as a single-member cluster.",
             List.of(
                     ID,
                     SELF,
@@ -181,13 +183,13 @@ public record ClusterSettings(
                         MEMBERS,
                         EVEN_CLUSTER,
                         voters + " voters tolerate no more failures than " + (voters - 1)
-                                + "; add or remove one, or set allow_even = true");
+                                + "; add or remove a voter, or set allow_even = true");
             }
             if (voters > 0
                     && members.stream()
                             .map(Entry::value)
                             .allMatch(one -> one.listener() || one.id().isWitness())) {
-                section.problem(MEMBERS, CONFIGURATION_CONFLICT, "all voters are witnesses, so nobody could sign");
+                section.problem(MEMBERS, CONFIGURATION_CONFLICT, "all voters are witnesses, so no member could sign");
             }
             if (voters == 1 && section.read(NEVER_LEADER).orElse(false)) {
                 section.problem(
@@ -228,7 +230,7 @@ public record ClusterSettings(
         }
         if (section.has(PROFILE)) {
             section.problem(
-                    PROFILE, CONFIGURATION_CONFLICT, "give either a profile or timeout_min_ms and timeout_max_ms");
+                    PROFILE, CONFIGURATION_CONFLICT, "set either profile, or both timeout_min_ms and timeout_max_ms");
         }
         if (section.has(TIMEOUT_MIN) != section.has(TIMEOUT_MAX)) {
             Key<Integer> given = section.has(TIMEOUT_MIN) ? TIMEOUT_MIN : TIMEOUT_MAX;
@@ -241,7 +243,8 @@ public record ClusterSettings(
         }
         if (min.get() >= max.get()) {
             section.problem(
-                    TIMEOUT_MAX, CONFIGURATION_OUT_OF_RANGE, max.get() + " is not above timeout_min_ms = " + min.get());
+                    TIMEOUT_MAX, CONFIGURATION_OUT_OF_RANGE,
+                            max.get() + " must be greater than timeout_min_ms = " + min.get());
         }
         return Optional.of(new Timeouts(Duration.ofMillis(min.get()), Duration.ofMillis(max.get())));
     }
@@ -257,7 +260,7 @@ public record ClusterSettings(
             section.problem(
                     SELF,
                     CONFIGURATION_UNKNOWN_MEMBER,
-                    "no [[cluster.member]] has the name " + ValueTypes.quoted(own) + "; there are "
+                    "no [[cluster.member]] has the name " + ValueTypes.quoted(own) + "; the configured names are "
                             + String.join(", ", names) + Suggestion.sentence(own, names));
         }
         return self;
@@ -308,13 +311,13 @@ public record ClusterSettings(
         static final ValueType<String> MEMBER_NAME =
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", "[a-z0-9-]{1,32}");
         static final ValueType<String> HOST = ValueTypes.matching(
-                        "a host name or an address without port", "[A-Za-z0-9_.-]{1,253}|[0-9A-Fa-f:.]{2,64}")
+                        "a host name or IP address without a port", "[A-Za-z0-9_.-]{1,253}|[0-9A-Fa-f:.]{2,64}")
                 .then(
-                        "a host name or an address without port",
+                        "a host name or IP address without a port",
                         (text, place) -> SocketAddressText.isMistyped(text)
                                 ? place.refuse(
                                         MessageCode.CONFIGURATION_BAD_VALUE,
-                                        ValueTypes.quoted(text) + " is no IP address")
+                                        ValueTypes.quoted(text) + " is not a valid IP address")
                                 : Optional.of(text),
                         ValueTypes::quoted)
                 .reporting(Placeholder::reportInName);
@@ -323,15 +326,17 @@ public record ClusterSettings(
         static final Key<String> NONCE = Key.required(
                 "nonce",
                 ValueTypes.matching("16 lower-case hex digits", "[0-9a-f]{16}"),
-                "Random value, chosen when the member's home is created; also in its `data/identity.json` and its"
-                        + " certificate. A later member may reuse the name, but never the nonce.");
+                "Random value generated when the member's home directory is created. It is also stored in"
+                        + " `data/identity.json` and in the member's certificate. A new member can reuse a name,"
+                        + " but never a nonce.");
         static final Key<String> HOST_KEY = Key.required(
                 "host",
                 HOST,
-                "Host name or address at which the other members reach it; also in its certificate. If there are other"
-                        + " members, a host name must not contain an underscore.");
+                "Host name or IP address at which the other members reach this member. It must match the member's"
+                        + " certificate. In a cluster of several members, a host name must not contain an"
+                        + " underscore.");
         static final Key<Integer> RAFT_PORT =
-                Key.optional("raft_port", ValueTypes.integer(1, 65535), DEFAULT_RAFT_PORT, "TCP port of Raft.");
+                Key.optional("raft_port", ValueTypes.integer(1, 65535), DEFAULT_RAFT_PORT, "TCP port for Raft.");
         static final Key<Integer> PEER_PORT = Key.optional(
                 "peer_port",
                 ValueTypes.integer(1, 65535),
@@ -342,28 +347,28 @@ public record ClusterSettings(
                 "listener",
                 ValueTypes.bool(),
                 false,
-                "The member replicates the log but has no vote: it never leads or signs, and has no keys or links. For a"
-                        + " third site, or for audit.");
+                "Make this member a listener, for a third site or for auditing. A listener replicates the log but"
+                        + " has no Raft vote, keys or links. It never leads or signs.");
 
         static final Key<Boolean> WITNESS = Key.unset(
                 "witness",
                 ValueTypes.bool(),
-                "by `nonce`",
-                "The member votes, but has no keys or links and signs nothing: for a small third site. The role is fixed"
-                        + " when the home is made, by a nonce that begins with `" + MemberId.WITNESS_PREFIX
-                        + "`; this key must agree with it.");
+                "depends on `nonce`",
+                "Whether this member is a witness. A witness has a Raft vote but no keys or links, which suits a"
+                        + " small third site. The role is fixed when the home directory is created: a witness's"
+                        + " nonce begins with `" + MemberId.WITNESS_PREFIX + "`. This setting must match the nonce.");
         static final Key<String> SITE = Key.unset(
                 "site",
                 ValueTypes.matching("1-32 lower-case letters, digits and hyphens", SITE_FORM),
                 "none",
-                "The data center or other place that the member can fail with, for `raftkms drill site`. Each member"
-                        + " takes its site from its own file.");
+                "The member's data center or other failure domain, used by `raftkms drill site`. Each member reads"
+                        + " its site from its own file.");
 
         static final Table TABLE = new Table(
                 "[[cluster.member]]",
-                "One for each member, this one included; the same on all members. They count at the first start. After a"
-                        + " change of membership a member starts with the one in its `data/members.json`, until you edit"
-                        + " these tables.",
+                "Add one table per member, including this member, and use the same tables on all members. They"
+                        + " define the membership at the first start. After a membership change, a member starts"
+                        + " with the list in its `data/members.json` until you edit these tables.",
                 List.of(NAME, NONCE, HOST_KEY, RAFT_PORT, PEER_PORT, LISTENER, WITNESS, SITE));
 
         private ClusterMemberTable() {}
@@ -383,11 +388,13 @@ public record ClusterSettings(
                 section.problem(
                         WITNESS,
                         CONFIGURATION_CONFLICT,
-                        "this member was made as " + (witness ? "a witness" : "a member with keys")
-                                + ", and its role cannot change; raftkms cluster replace puts one of the other kind in its place");
+                        "this member was created as " + (witness ? "a witness" : "a member with keys")
+                                + ", and its role cannot change; use raftkms cluster replace to replace it with a"
+                                + " member that has the other role");
             }
             if (witness && section.read(LISTENER).orElse(false)) {
-                section.problem(LISTENER, CONFIGURATION_CONFLICT, "a witness votes, so it cannot be a listener");
+                section.problem(LISTENER, CONFIGURATION_CONFLICT,
+                        "a witness has a Raft vote, so it cannot also be a listener");
             }
         }
     }

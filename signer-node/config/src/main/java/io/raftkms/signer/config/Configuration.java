@@ -57,7 +57,7 @@ public record Configuration(
     static final Key<ClusterSettings> CLUSTER = Key.unset(
             "cluster",
             ValueTypes.table(ClusterSettings.TABLE, ClusterSettings::read),
-            "a cluster of one",
+            "a single-member cluster",
             "The cluster.");
     static final Key<TlsSettings> TLS = Key.table("tls", TlsSettings.TABLE, TlsSettings::read);
     static final Key<HttpSettings> HTTP = Key.table("http", HttpSettings.TABLE, HttpSettings::read);
@@ -235,7 +235,8 @@ public record Configuration(
                     .forEach(
                             unused -> file.notice(
                                     unused,
-                                    "this member is a witness and uses no keys or links: remove this, and shred any key on its host"));
+                                    "this member is a witness and uses no keys or links: remove this table, and"
+                                            + " shred any key on its host"));
         }
         return file.ifSound(() -> new Configuration(
                 file.reading().file(),
@@ -263,8 +264,8 @@ public record Configuration(
                     .problem(
                             section.spot(HTTP),
                             MessageCode.CONFIGURATION_CONFLICT,
-                            "[http] listens on " + http + ", and port " + port + " is this member's " + purpose
-                                    + " port; give [http] another one");
+                            "[http] listens on " + http + ", but port " + port + " is this member's " + purpose
+                                    + " port; choose a different port for [http]");
         }
     }
 
@@ -291,7 +292,8 @@ public record Configuration(
             reportTwice(chains, ChainSettings.ID, ChainSettings::id, "chain", "");
             reportTwice(
                     validators, ValidatorSettings.ADDR, entry -> entry.address().toString(), "validator node", "");
-            reportTwice(keys, KeyUse.NAME, KeySettings::name, "key", "; if it is another key, set name in its table");
+            reportTwice(keys, KeyUse.NAME, KeySettings::name, "key",
+                    "; if it is a different key, set name in its table");
             keys.forEach(key ->
                     key.value().chainIds().forEach(chainId -> knownChain(key.section(), KeyUse.CHAIN_IDS, chainId)));
             Map<KeyOnChain, Spot> used = new HashMap<>();
@@ -401,15 +403,15 @@ public record Configuration(
                                 ValidatorSettings.KEY,
                                 CONFIGURATION_AMBIGUOUS_KEY,
                                 "chain " + chainId + " has " + candidates.size()
-                                        + " keys; set key to the one of this node: " + listed
-                                        + ". name in the table of a key gives it another name");
+                                        + " keys; set key to the one that this node uses: " + listed
+                                        + ". To rename a key, set name in its table");
             } else if (named.isPresent() && !candidates.contains(named.get())) {
                 validator
                         .section()
                         .problem(
                                 ValidatorSettings.KEY,
                                 CONFIGURATION_NO_KEY,
-                                named.get() + " is not a key of chain " + chainId + "; there are " + listed);
+                                named.get() + " is not a key of chain " + chainId + "; its keys are " + listed);
             } else {
                 return Optional.of(named.orElse(candidates.get(0)));
             }
@@ -435,8 +437,8 @@ public record Configuration(
                         .problem(
                                 ValidatorSettings.CHAIN_ID,
                                 CONFIGURATION_KEY_NOT_SHARED,
-                                "has the same key as the validator node at " + first
-                                        + "; if both really are one validator, write shared_key = true under the [[chain]] "
+                                "uses the same key as the validator node at " + first + "; if both nodes belong to"
+                                        + " the same validator, set shared_key = true in the [[chain]] table of "
                                         + chainId);
             }
         }

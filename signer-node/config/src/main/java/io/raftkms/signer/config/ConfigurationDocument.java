@@ -75,7 +75,7 @@ public final class ConfigurationDocument {
                 .append("`\n\n")
                 .append(table.meaning())
                 .append("\n\n");
-        page.append("| key | value | default | changes by | meaning |\n|---|---|---|---|---|\n");
+        page.append("| Key | Description | Value | Default | Applied by |\n|---|---|---|---|---|\n");
         for (Key<?> key : table.keys()) {
             page.append("| `")
                     .append(key.name())
@@ -94,8 +94,8 @@ public final class ConfigurationDocument {
     private static String byDefault(Key<?> key) {
         return switch (key.presence()) {
             case REQUIRED -> "**required**";
-            case UNUSED -> "accepted, unused";
-            case UNSUPPORTED -> "an error";
+            case UNUSED -> "ignored";
+            case UNSUPPORTED -> "rejected";
             case OPTIONAL, TABLE -> {
                 String text = key.defaultText();
                 yield key.byDefault().isPresent() && !text.startsWith("`") ? "`" + text + "`" : text;

@@ -63,7 +63,7 @@ public final class ConfigurationFile {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
                 return unreadable(
-                        file + " has more than " + MAX_BYTES + " bytes, which is too large for a configuration file");
+                        file + " is larger than " + MAX_BYTES + " bytes, the limit for a configuration file");
             }
             String text = withoutMark(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)));
             int tooDeep = Nesting.tooDeepAt(text);
@@ -73,7 +73,7 @@ public final class ConfigurationFile {
             TomlParseResult toml = Toml.parse(text);
             if (!toml.hasErrors() && toml.isEmpty()) {
                 return invalid(
-                        MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty, or all of it is commented out");
+                        MessageCode.CONFIGURATION_MISSING_KEY, "the file is empty or contains only comments");
             }
             return reading(toml, text, file, tables);
         } catch (NoSuchFileException e) {
@@ -90,7 +90,7 @@ public final class ConfigurationFile {
                 .map(List::of)
                 .orElseGet(() -> ConfigurationLocation.inHomesOf(directory));
         return files.isEmpty()
-                ? "there is no " + String.join(" or ", ConfigurationLocation.NAMES) + " in it"
+                ? "it contains no " + String.join(" or ", ConfigurationLocation.NAMES)
                 : "did you mean " + files.stream().map(Path::toString).collect(Collectors.joining(" or ")) + "?";
     }
 
@@ -124,7 +124,7 @@ public final class ConfigurationFile {
         String before = text.substring(0, at);
         int line = 1 + (int) before.chars().filter(c -> c == '\n').count();
         Spot spot = new Spot(line, at - before.lastIndexOf('\n'));
-        String limit = "brackets are nested too deep: more than " + Nesting.LIMIT + " in each other";
+        String limit = "brackets are nested more than " + Nesting.LIMIT + " levels deep";
         return new ConfigurationReading.Invalid(List.of(new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, limit)));
     }
 
@@ -141,7 +141,8 @@ public final class ConfigurationFile {
         if (toml.contains("cluster") || toml.contains("providers")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is the file of a member; a relay has a relay.toml, which raftkms relay init writes");
+                    "this is a member's configuration file; a relay needs a relay.toml, which raftkms relay init"
+                            + " creates");
         }
         return RelayConfiguration.read(new Section(RelayConfiguration.FILE, toml, Spot.START, reading))
                 .<ConfigurationReading>map(valid -> new ConfigurationReading.OfRelay(valid, reading.notices()))
@@ -152,7 +153,8 @@ public final class ConfigurationFile {
         if (toml.contains("relay")) {
             return invalid(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    "this is the file of a relay, and only raftkms relay, reload, doctor and config check take it; run other commands on a member");
+                    "this is a relay's configuration file, which only raftkms relay, reload, doctor and config"
+                            + " check accept; run other commands on a member");
         }
         Optional<Configuration> configuration =
                 Configuration.read(new Section(Configuration.TABLE, toml, Spot.START, reading));
@@ -167,7 +169,7 @@ public final class ConfigurationFile {
         String text = QUOTED.matcher(error.getMessage()).replaceFirst("Unexpected text,");
         Spot spot = Section.spot(error.position(), Spot.START);
         String pasted = pasted(file, spot)
-                .map(character -> "; in this line is " + character)
+                .map(character -> "; this line contains " + character)
                 .orElse("");
         return new Problem(spot, MessageCode.CONFIGURATION_SYNTAX, text + pasted);
     }

@@ -56,7 +56,7 @@ public final class ConfigurationListing {
     static String text(TomlTable file, Configuration configuration) {
         ConfigurationListing listing = new ConfigurationListing(configuration);
         listing.page
-                .append("# Settings in force: ")
+                .append("# Effective settings: ")
                 .append(configuration.file())
                 .append('\n');
         listing.appendCluster(file);
@@ -73,7 +73,7 @@ public final class ConfigurationListing {
 
     private void appendCluster(TomlTable file) {
         if (configuration.cluster().isEmpty()) {
-            page.append("\n# No [cluster]: a cluster of one\n");
+            page.append("\n# No [cluster]: a single-member cluster\n");
             return;
         }
         TomlTable cluster = table(file, "cluster");

@@ -21,20 +21,21 @@ public record DiskSettings(long warnFree, long floorFree) {
             "warn_free_mb",
             ValueTypes.integer(0, MOST),
             1024,
-            "Free space for `data/`, in MiB, below which the member warns: in the log, `cluster status` and"
-                    + " `/metrics`.");
+            "Warn when the free space for `data/` falls below this many MiB. The warning appears in the log,"
+                    + " `cluster status` and `/metrics`.");
 
     static final Key<Integer> FLOOR = Key.optional(
             "floor_free_mb",
             ValueTypes.integer(0, MOST),
             128,
-            "Free space, in MiB, below which the member hands over leadership and does not stand for election, before a"
-                    + " full disk stops it; it keeps voting and replicating. The same happens when no more files can be"
-                    + " created.");
+            "Hand over leadership and stop standing for election when the free space falls below this many MiB, or"
+                    + " when no more files can be created. The member keeps its Raft vote and keeps replicating"
+                    + " the log.");
 
     static final Table TABLE = new Table(
             "[disk]",
-            "The free space for `data/` is checked every 10 seconds; a failed write stops the member at once.",
+            "The member checks the free space for `data/` every 10 seconds. If a write fails, the member exits"
+                    + " immediately.",
             List.of(WARN, FLOOR));
 
     static Optional<DiskSettings> read(Section section) {
@@ -45,7 +46,7 @@ public record DiskSettings(long warnFree, long floorFree) {
                     FLOOR,
                     MessageCode.CONFIGURATION_CONFLICT,
                     "floor_free_mb = " + floor.get() + " is above warn_free_mb = " + warn.get()
-                            + ": the warning would come after the floor");
+                            + ": the warning would come too late");
         }
         return section.ifSound(() -> new DiskSettings(
                 section.value(WARN) * ProcessSettings.MIB, section.value(FLOOR) * ProcessSettings.MIB));

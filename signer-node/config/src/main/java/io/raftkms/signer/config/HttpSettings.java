@@ -12,13 +12,14 @@ public record HttpSettings(SocketAddressText listen) {
 
     static final Key<SocketAddressText> LISTEN = Key.optional(
             "listen",
-            ValueTypes.hostAndPort("`host:port`; port 0 takes any free one", "127.0.0.1:26680"),
+            ValueTypes.hostAndPort("`host:port`; port 0 selects a free port", "127.0.0.1:26680"),
             DEFAULT_LISTEN,
-            "Address of the cluster's page, `/healthz`, `/readyz`, `/metrics` and `/api/status`. It needs no login and"
-                    + " changes nothing; keep it on loopback or behind a firewall. If the default port is taken, the"
-                    + " member takes a free one and logs it.");
+            "Address of the web UI, `/healthz`, `/readyz`, `/metrics` and `/api/status`. These are read-only and"
+                    + " have no authentication, so use a loopback address or a firewall. If the default port is in"
+                    + " use, the member selects a free port and logs it.");
 
-    static final Table TABLE = new Table("[http]", "Health, metrics and status over HTTP.", List.of(LISTEN));
+    static final Table TABLE = new Table("[http]",
+            "The HTTP server for the web UI, health checks, metrics and status.", List.of(LISTEN));
 
     static Optional<HttpSettings> read(Section section) {
         section.read(LISTEN)

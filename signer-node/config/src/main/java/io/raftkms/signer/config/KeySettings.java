@@ -36,7 +36,7 @@ public sealed interface KeySettings {
         static final Key<List<Entry<KeySettings>>> SOFTSIGN =
                 keys("softsign", SoftsignSettings.TABLE, SoftsignSettings::read, "Keys in files.");
         static final Key<List<Entry<KeySettings>>> THRESHOLD =
-                keys("threshold", ThresholdSettings.TABLE, ThresholdSettings::read, "Shares of keys, in files.");
+                keys("threshold", ThresholdSettings.TABLE, ThresholdSettings::read, "Key shares in files.");
         static final Key<List<Entry<List<Entry<KeySettings>>>>> YUBIHSM = Key.unset(
                 "yubihsm",
                 ValueTypes.tables(YubiHsmSettings.TABLE, YubiHsmSettings::read),
@@ -55,14 +55,14 @@ public sealed interface KeySettings {
         static final Key<Object> FORTANIXDSM = Key.unsupported(
                 "fortanixdsm",
                 MessageCode.UNSUPPORTED_PROVIDER,
-                "this provider of tmkms is not supported; use the device's PKCS#11 module under [[providers.pkcs11]]");
+                "this tmkms provider is not supported; use the device's PKCS#11 module under [[providers.pkcs11]]");
 
         private static final List<Key<List<Entry<KeySettings>>>> ONE_KEY_EACH =
                 List.of(SOFTSIGN, THRESHOLD, VAULT, PKCS11, AWSKMS, GCPKMS, LEDGERTM);
 
         static final Table TABLE = new Table(
                 "[providers]",
-                "Where consensus keys are.",
+                "Where the consensus keys are stored. Each provider has its own table, described below.",
                 List.of(SOFTSIGN, THRESHOLD, YUBIHSM, VAULT, PKCS11, AWSKMS, GCPKMS, LEDGERTM, FORTANIXDSM));
 
         /** This table, those under it, and the inline tables in them. */
@@ -113,24 +113,26 @@ public sealed interface KeySettings {
                 "chain_ids",
                 ValueTypes.listOf(ChainSettings.CHAIN_ID, 0, 1000),
                 List.of(),
-                "Chains of this file that the key signs on; each has a `[[chain]]`. A chain that the cluster defines"
-                        + " finds its key by the public key, and need not be listed.");
+                "Ids of the `[[chain]]` tables that use this key. You do not need to list chains that the cluster"
+                        + " defines: they select their key by its public key.");
         static final Key<String> NAME = Key.unset(
                 "name",
                 ValueTypes.matching("1-200 characters without spaces", "[^\\s\\x00-\\x1f\\x7f]{1,200}"),
                 "derived from the other settings of this table",
-                "`key` in `[[validator]]` chooses the key by this name.");
+                "Name by which `key` in `[[validator]]` refers to this key.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",
                 ValueTypes.matching(PUBLIC_KEY_FORM, "(\\w{1,40}:)?[0-9A-Fa-f]{2,4000}")
                         .then(PUBLIC_KEY_FORM, KeyUse::publicKey, ConsensusPublicKey::hex),
-                "what is there at the start",
-                "The key that the device must have. With it, even the first start works while the device is unreachable.");
+                "read from the device at startup",
+                "The expected public key. If it is set, the member can start for the first time even while the"
+                        + " device is unreachable.");
         static final Key<KeyType> ALGORITHM = algorithm(
                 type -> type == KeyType.ED25519 || type.onSecp256k1(),
-                "The [type of the key](keys.md#key-types). A device knows only the curve, which three types share.");
+                "The [key type](../operate/keys/README.md). A device reports only the curve, and three key types"
+                        + " use the same curve.");
         static final Key<KeyType> ONLY_ED25519 =
-                algorithm(type -> type == KeyType.ED25519, "The type of the key. This provider supports no other.");
+                algorithm(type -> type == KeyType.ED25519, "The key type. This provider supports only one type.");
 
         public KeyUse {
             chainIds = List.copyOf(chainIds);
@@ -163,7 +165,7 @@ public sealed interface KeySettings {
         }
 
         private static String otherPlaces(KeyType type) {
-            return "; keep such a key in a file"
+            return "; store this type of key in a file"
                     + (type.onSecp256k1() ? ", a PKCS#11 device, AWS KMS or Google Cloud KMS" : "");
         }
 
@@ -174,7 +176,7 @@ public sealed interface KeySettings {
                 return place.refuse(
                         MessageCode.CONFIGURATION_BAD_VALUE,
                         ValueTypes.quoted(ConsensusPublicKey.brief(text)) + " is not " + PUBLIC_KEY_FORM
-                                + ": an Ed25519 key has 64 digits, and a key on secp256k1 has 66 or 130");
+                                + ": an Ed25519 key has 64 digits, and a secp256k1 key has 66 or 130");
             }
         }
 
@@ -204,7 +206,7 @@ public sealed interface KeySettings {
         }
 
         private static String mismatch(KeyType found, KeyType configured, Key<KeyType> algorithm) {
-            String fault = "has the form of the key type " + found;
+            String fault = "looks like a key of type " + found;
             return found == KeyType.ED25519 || (found.onSecp256k1() && algorithm.equals(ALGORITHM))
                     ? fault + ", but algorithm is \"" + configured + "\"; set algorithm to the key type of the chain,"
                             + " or correct the public key"
@@ -253,24 +255,26 @@ public sealed interface KeySettings {
                 "key_format",
                 ValueTypes.oneOf(SoftsignFormat.class),
                 SoftsignFormat.BASE64,
-                "Form of the file: base64 of the 32-byte seed, as `softsign import` writes it, or a `priv_validator_key.json`."
-                        + " An encrypted file is recognized.");
+                "File format: the 32-byte seed in base64, as written by `softsign import`, or a"
+                        + " `priv_validator_key.json`. Encrypted files are detected automatically.");
         static final Key<Path> PATH = Key.required(
                 "path", ValueTypes.path(), "The key file. If other users can access it, the member does not start.");
         static final Key<Path> PASSPHRASE_FILE = Key.unset(
                 "passphrase_file",
                 ValueTypes.path(),
-                "a systemd credential, or typed at the start",
-                "The file that has the passphrase of an [encrypted key](keys.md); as private as the key file.");
+                "a systemd credential, or a prompt at startup",
+                "File containing the passphrase of an [encrypted key](../operate/keys/encrypt.md). It needs the"
+                        + " same permissions as the key file.");
         static final Key<ConsensusPublicKey> PUBLIC_KEY = Key.unset(
                 "public_key",
                 KeyUse.PUBLIC_KEY.type(),
-                "that of the file",
-                "The public key, as `raftkms softsign show` prints it. A start refuses a file with another one.");
+                "read from the file",
+                "The expected public key, as printed by `raftkms softsign show`. The member does not start if the"
+                        + " file contains a different key.");
 
         static final Table TABLE = new Table(
                 "[[providers.softsign]]",
-                "A consensus key in a file of its own. The same key is on every member.",
+                "A consensus key stored in a [file](../operate/keys/key-files.md). Every member holds the same key.",
                 List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KEY_TYPE, KEY_FORMAT, PATH, PASSPHRASE_FILE, PUBLIC_KEY));
 
         public SoftsignSettings {
@@ -313,11 +317,12 @@ public sealed interface KeySettings {
         static final Key<Path> PATH = Key.required(
                 "path",
                 ValueTypes.path(),
-                "The share file. If other users can access it, the member does not start. A refresh replaces it.");
+                "The share file. If other users can access it, the member does not start. Refreshing the shares"
+                        + " replaces this file.");
 
         static final Table TABLE = new Table(
                 "[[providers.threshold]]",
-                "A share of a [threshold key](threshold.md). Every member has another one.",
+                "A share of a [threshold key](../concepts/threshold-keys.md). Each member holds a different share.",
                 List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, PATH, SoftsignSettings.PASSPHRASE_FILE));
 
         public ThresholdSettings {
@@ -386,7 +391,8 @@ public sealed interface KeySettings {
                 ValueTypes.matching("1-200 letters, digits, dots, hyphens and underscores", "[A-Za-z0-9_.-]{1,200}");
 
         static final Key<URI> ADDRESS = Key.required(
-                "address", HttpAddress.TYPE, "Address of the server. Only a server on this host may do without TLS.");
+                "address", HttpAddress.TYPE,
+                        "Address of the server. TLS is required unless the server is on the same host.");
         static final Key<String> MOUNT = Key.optional(
                 "mount",
                 ValueTypes.matching("path", "[A-Za-z0-9_.-]+(/[A-Za-z0-9_.-]+)*"),
@@ -397,27 +403,28 @@ public sealed interface KeySettings {
                 "key_version",
                 ValueTypes.integer(1, Integer.MAX_VALUE),
                 1,
-                "Version of the key. A rotation in Vault does not change it.");
+                "Key version to use. Rotating the key in Vault does not change this setting.");
         static final Key<Path> TOKEN_FILE =
-                Key.required("token_file", ValueTypes.path(), "The file that has the token, with mode 600.");
+                Key.required("token_file", ValueTypes.path(), "File containing the token (mode 0600).");
         static final Key<Path> CA = Key.unset(
                 "ca",
                 ValueTypes.path(),
-                "the CAs of this host",
-                "Certificate of the CA that issued the server's, in PEM.");
+                "the host's CAs",
+                "PEM certificate of the CA that issued the server's certificate.");
         static final Key<Path> CLIENT_CERT = Key.unset(
                 "client_cert",
                 ValueTypes.path(),
                 "none",
-                "This member's certificate, PEM, for a server that asks for one.");
+                "PEM client certificate, if the server requires one.");
         static final Key<Path> CLIENT_KEY =
-                Key.unset("client_key", ValueTypes.path(), "none", "The certificate's key, PKCS#8 PEM, with mode 600.");
+                Key.unset("client_key", ValueTypes.path(), "none",
+                        "Private key of the client certificate (PKCS#8 PEM, mode 0600).");
         static final Key<String> NAMESPACE = Key.unset(
                 "namespace", ValueTypes.matching("path", "[A-Za-z0-9_./-]{1,200}"), "none", "Namespace of the mount.");
 
         static final Table TABLE = new Table(
                 "[[providers.vault]]",
-                "A key in the transit engine of [Vault or OpenBao](keys.md#vault-and-openbao).",
+                "A key in the transit engine of [Vault or OpenBao](../operate/keys/vault.md).",
                 List.of(
                         KeyUse.CHAIN_IDS,
                         KeyUse.NAME,
@@ -437,12 +444,12 @@ public sealed interface KeySettings {
         public record ClientCertificate(Path certificate, Path key) {}
 
         static Optional<KeySettings> read(Section section) {
-            HttpAddress.requireSafe(section, ADDRESS, "the token would be readable on the way");
+            HttpAddress.requireSafe(section, ADDRESS, "the token would be sent unencrypted");
             if (section.has(CLIENT_CERT) != section.has(CLIENT_KEY)) {
                 section.problem(
                         section.has(CLIENT_CERT) ? CLIENT_CERT : CLIENT_KEY,
                         MessageCode.CONFIGURATION_MISSING_KEY,
-                        "client_cert and client_key need each other");
+                        "client_cert and client_key must be set together");
             }
             return section.ifSound(() -> {
                 String namespace =
@@ -481,10 +488,10 @@ public sealed interface KeySettings {
         private static final int LABEL = 32;
 
         static final Key<Path> MODULE =
-                Key.required("module", ValueTypes.path(), "The device's shared library, as its maker installs it.");
+                Key.required("module", ValueTypes.path(), "The PKCS#11 shared library from the device's vendor.");
         static final Key<String> TOKEN = Key.required("token", ValueTypes.text(LABEL), "Label of the token.");
         static final Key<String> LABEL_OF_KEY =
-                Key.unset("label", ValueTypes.text(200), "any", "Label of the key. Needed, if there is no `id`.");
+                Key.unset("label", ValueTypes.text(200), "any", "Label of the key. Required unless `id` is set.");
         static final Key<ByteString> ID = Key.unset(
                 "id",
                 ValueTypes.matching("hexadecimal digits", "([0-9A-Fa-f]{2}){1,64}")
@@ -496,11 +503,11 @@ public sealed interface KeySettings {
                 "any",
                 "Id of the key.");
         static final Key<Path> PIN_FILE =
-                Key.required("pin_file", ValueTypes.path(), "The file that has the user's PIN, with mode 600.");
+                Key.required("pin_file", ValueTypes.path(), "File containing the user PIN (mode 0600).");
 
         static final Table TABLE = new Table(
                 "[[providers.pkcs11]]",
-                "A key in a device with a [PKCS#11](keys.md#pkcs11) module.",
+                "A key in a device with a [PKCS#11](../operate/keys/pkcs11.md) module.",
                 List.of(
                         KeyUse.CHAIN_IDS,
                         KeyUse.NAME,
@@ -515,7 +522,7 @@ public sealed interface KeySettings {
         static Optional<KeySettings> read(Section section) {
             if (!section.has(LABEL_OF_KEY) && !section.has(ID)) {
                 section.problem(
-                        LABEL_OF_KEY, MessageCode.CONFIGURATION_MISSING_KEY, "give the key's label, its id or both");
+                        LABEL_OF_KEY, MessageCode.CONFIGURATION_MISSING_KEY, "set the key's label, its id or both");
             }
             return section.ifSound(() -> {
                 String derived = Stream.of(
@@ -547,22 +554,24 @@ public sealed interface KeySettings {
         static final Key<String> KEY = Key.required(
                 "key",
                 ValueTypes.matching("ARN, id or `alias/NAME`", "[A-Za-z0-9:/_-]{1,2048}"),
-                "The key; its spec is `ECC_NIST_EDWARDS25519` or `ECC_SECG_P256K1`.");
+                "The KMS key. Its key spec must be `ECC_NIST_EDWARDS25519` or `ECC_SECG_P256K1`.");
         static final Key<String> REGION = Key.unset(
                 "region",
                 ValueTypes.matching("name of a region", "[a-z0-9-]{1,40}"),
-                "that of the ARN, else of the environment",
+                "from the ARN, otherwise from the environment",
                 "Region of the key.");
         static final Key<URI> ENDPOINT =
-                Key.unset("endpoint", HttpAddress.TYPE, "that of the region", "Another address, as of a VPC endpoint.");
+                Key.unset("endpoint", HttpAddress.TYPE,
+                        "the region's endpoint",
+                        "Custom endpoint, such as a VPC endpoint.");
 
         static final Table TABLE = new Table(
                 "[[providers.awskms]]",
-                "A key in [AWS KMS](keys.md#aws-kms).",
+                "A key in [AWS KMS](../operate/keys/aws-kms.md).",
                 List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ALGORITHM, KeyUse.PUBLIC_KEY, KEY, REGION, ENDPOINT));
 
         static Optional<KeySettings> read(Section section) {
-            HttpAddress.requireSafe(section, ENDPOINT, "somebody on the way could answer with another key");
+            HttpAddress.requireSafe(section, ENDPOINT, "an attacker on the network could answer with a different key");
             return section.ifSound(() -> {
                 Optional<String> region = section.read(REGION);
                 String derived = "awskms:" + region.map(name -> name + "/").orElse("") + section.value(KEY);
@@ -591,18 +600,19 @@ public sealed interface KeySettings {
                 ValueTypes.matching(
                         FORM,
                         "projects/[^/\\s]+/locations/[^/\\s]+/keyRings/[^/\\s]+/cryptoKeys/[^/\\s]+/cryptoKeyVersions/[0-9]+"),
-                "Resource name of the key version; its algorithm is `EC_SIGN_ED25519` or `EC_SIGN_SECP256K1_SHA256`.");
+                "Resource name of the key version. Its algorithm must be `EC_SIGN_ED25519` or"
+                        + " `EC_SIGN_SECP256K1_SHA256`.");
         static final Key<Path> CREDENTIALS = Key.unset(
                 "credentials_file",
                 ValueTypes.path(),
-                "those of the host or environment",
-                "The service account's key file, with mode 600.");
+                "credentials from the host or environment",
+                "The service account's key file (mode 0600).");
         static final Key<URI> ENDPOINT =
-                Key.unset("endpoint", HttpAddress.TYPE, "Google's", "Another address, as for private access.");
+                Key.unset("endpoint", HttpAddress.TYPE, "Google's", "Custom endpoint, for example for private access.");
 
         static final Table TABLE = new Table(
                 "[[providers.gcpkms]]",
-                "A key in [Google Cloud KMS](keys.md#google-cloud-kms).",
+                "A key in [Google Cloud KMS](../operate/keys/google-kms.md).",
                 List.of(
                         KeyUse.CHAIN_IDS,
                         KeyUse.NAME,
@@ -613,7 +623,7 @@ public sealed interface KeySettings {
                         ENDPOINT));
 
         static Optional<KeySettings> read(Section section) {
-            HttpAddress.requireSafe(section, ENDPOINT, "a token would be readable on the way");
+            HttpAddress.requireSafe(section, ENDPOINT, "the token would be sent unencrypted");
             return section.ifSound(() -> new GcpKmsSettings(
                     KeyUse.read(section, "gcpkms:" + section.value(KEY), KeyUse.ALGORITHM),
                     section.value(KEY),
@@ -629,11 +639,14 @@ public sealed interface KeySettings {
      */
     record LedgerSettings(KeyUse use, Optional<Path> device) implements DeviceSettings {
         static final Key<Path> DEVICE = Key.unset(
-                "device", ValueTypes.path(), "the only Ledger of this host", "HID device file, as `/dev/hidraw0`.");
+                "device", ValueTypes.path(),
+                        "the only Ledger connected to this host",
+                        "HID device file, such as `/dev/hidraw0`.");
 
         static final Table TABLE = new Table(
                 "[[providers.ledgertm]]",
-                "A key in the validator app of a [Ledger](keys.md#ledger), which cannot sign for nodes of today.",
+                "A key in the validator app of a [Ledger](../operate/keys/ledger.md). This app cannot sign for"
+                        + " current node versions.",
                 List.of(KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ONLY_ED25519, KeyUse.PUBLIC_KEY, DEVICE));
 
         static Optional<KeySettings> read(Section section) {

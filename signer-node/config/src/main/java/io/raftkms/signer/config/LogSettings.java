@@ -11,13 +11,13 @@ public record LogSettings(LogFormat format, LogLevel level) {
             "format",
             ValueTypes.oneOf(LogFormat.class),
             LogFormat.TEXT,
-            "One line per event, for people or for programs.");
+            "Log format. Both formats write one line per event.");
 
     static final Key<LogLevel> LEVEL = Key.optional(
             "level",
             ValueTypes.oneOf(LogLevel.class),
             LogLevel.INFO,
-            "The lowest severity that is logged. Every signature is an `info` line.");
+            "Lowest severity to log. Each signature is logged at `info`.");
 
     static final Table TABLE = new Table("[log]", "Log lines go to standard error.", List.of(FORMAT, LEVEL));
 

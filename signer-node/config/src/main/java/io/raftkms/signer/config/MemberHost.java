@@ -28,7 +28,8 @@ public final class MemberHost {
 
     private static Optional<String> reason(String host) {
         if (SocketAddressText.isEveryAddress(host)) {
-            return Optional.of("it stands for every address of a host; write one of them, and this one as bind");
+            return Optional.of(
+                    "it is a wildcard address; set host to a specific address, and use the wildcard only for bind");
         }
         if (SocketAddressText.isLiteral(host)) {
             return IPAddress.isValid(host) ? Optional.empty() : Optional.of("it is not an IP address");
@@ -42,12 +43,11 @@ public final class MemberHost {
         String without = host.replace('_', '-');
         if (NAME.matcher(without).matches()) {
             return Optional.of(
-                    "TLS accepts no host name with an underscore. Give the host a second name without one, such as "
-                            + without
-                            + " (docker compose: under aliases of the service's network), or write its IP address");
+                    "TLS does not allow underscores in host names. Use the host's IP address, or give it an alias"
+                            + " such as " + without + " (in Docker Compose, under aliases in the service's network)");
         }
         return Optional.of(
-                "a host name has letters, digits and hyphens, in parts of at most 63 between dots; the last part"
-                        + " begins with a letter");
+                "a host name consists of dot-separated labels of up to 63 letters, digits and hyphens, and the"
+                        + " last label must begin with a letter");
     }
 }

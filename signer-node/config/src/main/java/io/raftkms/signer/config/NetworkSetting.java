@@ -35,8 +35,9 @@ public final class NetworkSetting {
     public static Optional<Network> of(Optional<Network> network, Optional<Boolean> rawBytes) {
         Network implied = Network.ofRawBytes();
         if (network.isPresent() && rawBytes.isPresent() && network.get().equals(implied) != rawBytes.get()) {
-            throw new IllegalArgumentException("raw_bytes = " + rawBytes.get() + " contradicts " + line(network.get())
-                    + ", because raw_bytes = true means " + line(implied) + "; leave raw_bytes out");
+            throw new IllegalArgumentException("raw_bytes = " + rawBytes.get() + " contradicts "
+                    + line(network.get()) + ", because raw_bytes = true means " + line(implied)
+                    + "; remove raw_bytes");
         }
         return network.or(() -> rawBytes.filter(on -> on).map(on -> implied));
     }

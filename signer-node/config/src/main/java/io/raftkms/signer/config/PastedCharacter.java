@@ -19,7 +19,7 @@ public enum PastedCharacter {
     INVISIBLE(
             "an invisible character",
             "\u00AD\u200B\u200C\u200D\u200E\u200F\u202A\u202B\u202C\u202D\u202E\u2060\uFEFF",
-            "remove it, best by typing the line anew");
+            "retype the line to remove it");
 
     private final String kind;
     private final String characters;
@@ -49,7 +49,7 @@ public enum PastedCharacter {
                 .findFirst()
                 .map(each -> String.format(
                         Locale.ROOT,
-                        "%s (U+%04X), as web pages and word processors write it: %s",
+                        "%s (U+%04X), probably pasted from a web page or word processor: %s",
                         each.kind,
                         character,
                         each.remedy));

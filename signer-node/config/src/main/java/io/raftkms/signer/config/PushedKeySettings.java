@@ -16,7 +16,8 @@ public record PushedKeySettings(Optional<Path> passphraseFile) {
             "passphrase_file",
             ValueTypes.path(),
             "the systemd credential `pushed-keys.pass`, or no encryption",
-            "The file with the passphrase that [encrypts pushed keys](keys.md#pushed-keys); as private as a key file.");
+            "File containing the passphrase that [encrypts pushed keys](../operate/keys/encrypt.md). It needs the"
+                    + " same permissions as a key file.");
 
     static final Table TABLE = new Table(
             "[pushed_keys]",

@@ -45,18 +45,20 @@ public record RelayConfiguration(
     static final Key<List<SocketAddressText>> MEMBERS = Key.required(
             "members",
             ValueTypes.listOf(ValueTypes.hostAndPort("`host:port`", "10.0.0.11:26671"), 1, 32),
-            "Peer ports of members, with the hosts that their certificates name. The relay learns of the other members"
-                    + " from these, and keeps that list in `members.json`.");
+            "Peer addresses of one or more members. Each host must match that member's certificate. The relay"
+                    + " discovers the other members through these addresses and saves the list in `members.json`.");
     static final Key<SocketAddressText> HTTP = Key.optional(
             "http",
             HttpSettings.LISTEN.type(),
             DEFAULT_HTTP,
-            "Address of `/healthz`, `/readyz` and `/metrics`. If the default port is taken, the relay takes a free one"
-                    + " and logs it.");
+            "Address of `/healthz`, `/readyz` and `/metrics`. If the default port is in use, the relay selects a"
+                    + " free port and logs it.");
     static final Table TABLE = new Table(
             "[relay]",
-            "Only in the `relay.toml` of a [relay](relay.md). That file also takes `[log]` and `[[validator]]`; there,"
-                    + " `key` is the address of the key, as `cluster status` shows it. `raftkms reload` applies changes of `[[validator]]`; other changes need a restart.",
+            "This table is valid only in the `relay.toml` of a [relay](../concepts/relay.md). That file also"
+                    + " accepts `[log]` and `[[validator]]`. In a relay's `[[validator]]`, set `key` to the key's"
+                    + " address, as shown by `cluster status`. `raftkms reload` applies changes to"
+                    + " `[[validator]]`. Other changes need a restart.",
             List.of(MEMBERS, HTTP));
 
     /** What {@code [relay]} says. */
@@ -140,7 +142,7 @@ public record RelayConfiguration(
             table.problem(
                     ValidatorSettings.KEY,
                     MessageCode.CONFIGURATION_BAD_VALUE,
-                    "a relay names a key by its address: the 40 hex digits that cluster status shows");
+                    "a relay identifies a key by its address: the 40 hex digits that cluster status shows");
         }
         return ValidatorSettings.read(table)
                 .map(node -> node.key()

@@ -64,6 +64,6 @@ public final class ReloadRules {
         if (WHOLE_TABLES.contains(table) || Providers.ALL.contains(table) || SINGLE_KEYS.contains(key)) {
             return "reload";
         }
-        return table.equals(TlsSettings.TABLE) ? "restart; contents by reload" : "restart";
+        return table.equals(TlsSettings.TABLE) ? "restart (new path), reload (new contents)" : "restart";
     }
 }

@@ -16,7 +16,7 @@ public final class SocketPath {
     }
 
     public static String tooLong(Path path) {
-        return path + " has " + path.toString().getBytes(StandardCharsets.UTF_8).length
-                + " bytes; the path of a unix socket has at most " + MAX_BYTES;
+        return path + " is " + path.toString().getBytes(StandardCharsets.UTF_8).length
+                + " bytes long, but a Unix socket path is limited to " + MAX_BYTES;
     }
 }

@@ -12,22 +12,22 @@ public record TlsSettings(Path ca, Path certificate, Path key) {
             "ca",
             ValueTypes.path(),
             Path.of("tls/ca.pem"),
-            "The cluster's CA certificate, PEM. Other members must have a certificate from this CA.");
+            "The cluster's CA certificate (PEM). Other members must have a certificate from this CA.");
     static final Key<Path> CERTIFICATE = Key.optional(
             "certificate",
             ValueTypes.path(),
             Path.of("tls/member.pem"),
-            "This member's certificate, PEM. Its common name is `name#nonce`.");
+            "This member's certificate (PEM). Its common name is `name#nonce`.");
     static final Key<Path> KEY = Key.optional(
             "key",
             ValueTypes.path(),
             Path.of("tls/member.key"),
-            "The certificate's key, PKCS#8 PEM; no access for others.");
+            "Private key of the certificate (PKCS#8 PEM). Other users must not have access to it.");
 
     static final Table TABLE = new Table(
             "[tls]",
-            "Mutual TLS 1.3 between members. `cluster init` writes all three files; the CA's own key is never stored on"
-                    + " a member.",
+            "Mutual TLS 1.3 between members. `cluster init` writes all three files. The CA's private key is never"
+                    + " stored on a member.",
             List.of(CA, CERTIFICATE, KEY));
 
     static Optional<TlsSettings> read(Section section) {

@@ -37,40 +37,43 @@ public record ValidatorSettings(
             "addr",
             ValueTypes.matching("`" + ValidatorAddress.FORM + "`", "(?s).{1,4200}")
                     .then("`" + ValidatorAddress.FORM + "`", ValidatorSettings::readAddress, Object::toString),
-            "The node's `priv_validator_laddr`, as this member reaches it. `id@` pins the node's id. On"
-                    + " `tcp://`, stock nodes choose a new id at every start. On `noise://` (CometBFT v0.40) the pin is"
-                    + " required: the node's peer id, or its node id of 40 hex digits.");
+            "Address at which this member reaches the node's `priv_validator_laddr`. Add `id@` to pin the node's"
+                    + " id. With `tcp://`, unmodified nodes choose a new id at every start. With `noise://`"
+                    + " (CometBFT v0.40), the id is required: use the node's peer id or its node id (40 hex"
+                    + " digits).");
     static final Key<String> CHAIN_ID =
-            Key.required("chain_id", ChainSettings.CHAIN_ID, "Which `[[chain]]` the node is on.");
+            Key.required("chain_id", ChainSettings.CHAIN_ID, "Id of the `[[chain]]` that the node belongs to.");
     static final Key<Path> SECRET_KEY = Key.optional(
             "secret_key",
             ValueTypes.path(),
             DEFAULT_SECRET_KEY,
-            "Identity key of the encrypted connection over TCP: base64 of 32 bytes, as `init` writes it. Not a consensus"
-                    + " key. For `noise://`, all members need the same one.");
+            "File containing the identity key for the encrypted TCP connection: 32 bytes in base64, as written by"
+                    + " `init`. Do not use a consensus key. With `noise://`, all members need the same identity"
+                    + " key.");
     static final Key<String> KEY = Key.unset(
             "key",
             ValueTypes.matching("name of a key, or path of a key file", "[^\\x00]{1,4096}"),
             "the chain's only key",
-            "Which key the node has, when the chain has several: its `name`, or the `path` of a key file.");
+            "The key to use for this node if the chain has several keys. Give the key's `name`, or the `path` of"
+                    + " its file.");
     static final Key<Long> MAX_HEIGHT = Key.unset(
-            "max_height", ValueTypes.quotedHeight(), "no limit", "Heights above it are refused to this node.");
+            "max_height", ValueTypes.quotedHeight(), "no limit", "Refuse this node's requests above this height.");
     static final Key<Boolean> RECONNECT = Key.unused("reconnect", ValueTypes.bool(), "raftkms always reconnects.");
     static final Key<Integer> TIMEOUT =
             Key.unused("timeout", ValueTypes.integer(0, 65_535), "Timeouts follow the node's own limits.");
     static final Key<String> PROTOCOL_VERSION = Key.unused(
             "protocol_version",
             ValueTypes.text(32),
-            "The version of CometBFT is recognized. Some forks need `network` in `[[chain]]`.");
+            "The CometBFT version is detected automatically. Some forks need `network` in `[[chain]]`.");
 
     static final Table TABLE = new Table(
             "[[validator]]",
-            "One for each validator node to connect to.",
+            "A validator node to connect to. Add one table per node.",
             List.of(ADDR, CHAIN_ID, SECRET_KEY, KEY, MAX_HEIGHT, RECONNECT, TIMEOUT, PROTOCOL_VERSION));
 
     /** Other ports of a node, by their numbers in its first configuration. */
     private static final Map<Integer, String> OTHER_PORTS =
-            Map.of(26656, "its P2P port", 26657, "its RPC port", 26660, "its port for metrics");
+            Map.of(26656, "its P2P port", 26657, "its RPC port", 26660, "its metrics port");
 
     static Optional<ValidatorSettings> read(Section section) {
         if (section.read(ADDR).orElse(null) instanceof ValidatorAddress.Tcp node) {
@@ -88,12 +91,12 @@ public record ValidatorSettings(
     private static Optional<String> doubt(ValidatorAddress.Tcp node) {
         if (OTHER_PORTS.containsKey(node.port())) {
             return Optional.of("port " + node.port() + " of a node is usually " + OTHER_PORTS.get(node.port())
-                    + "; signers belong on the port of its priv_validator_laddr");
+                    + "; use the port from the node's priv_validator_laddr");
         }
         return SocketAddressText.isEveryAddress(node.host())
                 ? Optional.of(
-                        node.host() + " is where a node listens, on every address of its host; taken as the node on"
-                                + " this member's own host")
+                        node.host() + " is a wildcard listen address; raftkms assumes that the node is on the same"
+                                + " host as this member")
                 : Optional.empty();
     }
 
@@ -146,16 +149,16 @@ public record ValidatorSettings(
                         ValidatorAddress.NOISE + "id@host:port",
                         ValidatorAddress.NOISE + "12D3KooW...@10.0.0.5:26658");
             }
-            return "lacks the node's id in noise://id@host:port. Give what \"cometbft show-node-id --libp2p\" prints"
-                    + " on the node (12D3KooW and 44 more characters; its node_key.json must be Ed25519), or the 40"
-                    + " hex digits of \"P2P Node ID\" in its log";
+            return "is missing the node's id in noise://id@host:port. Use the output of \"cometbft show-node-id"
+                    + " --libp2p\" on the node (12D3KooW and 44 more characters; its node_key.json must be"
+                    + " Ed25519), or the 40 hex digits after \"P2P Node ID\" in its log";
         }
         Matcher scheme =
                 Pattern.compile("(?s)([A-Za-z][A-Za-z0-9+.-]{0,30}://).*").matcher(text);
         if (!scheme.matches() || List.of("tcp://", "unix://").contains(scheme.group(1))) {
             return ValueTypes.addressRefusal(text, ValidatorAddress.FORM, "tcp://10.0.0.5:26658");
         }
-        return "cannot be used: " + scheme.group(1) + " is not supported. Let the node listen on tcp://,"
+        return "cannot be used: " + scheme.group(1) + " is not supported. Configure the node to listen on tcp://,"
                 + " noise:// or unix:// (priv_validator_laddr), and give that address as " + ValidatorAddress.FORM;
     }
 

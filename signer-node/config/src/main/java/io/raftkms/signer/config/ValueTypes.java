@@ -77,8 +77,8 @@ final class ValueTypes {
         String range = String.format(Locale.ROOT, "%d to %d", min, max);
         return of(
                 Long.class,
-                "a whole number without quotes, " + range,
-                "whole number, " + range,
+                "an integer without quotes, " + range,
+                "integer, " + range,
                 (number, place) -> number < min || number > max
                         ? place.refuse(CONFIGURATION_OUT_OF_RANGE, number + " is not in the range " + range)
                         : Optional.of(number.intValue()),
@@ -88,25 +88,26 @@ final class ValueTypes {
     /** A positive 64-bit number in quotes: this is how tmkms writes heights. */
     static ValueType<Long> quotedHeight() {
         return new ValueType<>(
-                "whole number in quotes, at least 1",
+                "integer in quotes, at least 1",
                 (value, place) -> value instanceof Long number
                         ? place.refuse(
                                 CONFIGURATION_WRONG_TYPE,
-                                "a height is written in quotes: " + place.key() + " = \"" + number + "\"")
-                        : typed(String.class, "a whole number in quotes", value, place)
+                                "a height must be in quotes: " + place.key() + " = \"" + number + "\"")
+                        : typed(String.class, "an integer in quotes", value, place)
                                 .flatMap(text -> height(text, place)),
                 height -> '"' + height.toString() + '"');
     }
 
     private static Optional<Long> height(String text, Place place) {
         if (!text.matches("[0-9]{1,19}")) {
-            return place.refuse(CONFIGURATION_BAD_VALUE, quoted(text) + " is not a whole number");
+            return place.refuse(CONFIGURATION_BAD_VALUE, quoted(text) + " is not an integer");
         }
         // A number of 19 digits can exceed 64 bits.
         BigInteger height = new BigInteger(text);
         return height.signum() > 0 && height.bitLength() < Long.SIZE
                 ? Optional.of(height.longValue())
-                : place.refuse(CONFIGURATION_OUT_OF_RANGE, text + " is not a height: 1 to " + Long.MAX_VALUE);
+                : place.refuse(CONFIGURATION_OUT_OF_RANGE,
+                        text + " is not a valid height (1 to " + Long.MAX_VALUE + ")");
     }
 
     /** Any text up to a maximum length. */
@@ -123,7 +124,8 @@ final class ValueTypes {
                 description,
                 (text, place) -> text.length() > max
                         ? place.refuse(
-                                CONFIGURATION_BAD_VALUE, "has " + text.length() + " characters, more than " + max)
+                                CONFIGURATION_BAD_VALUE,
+                                        "is " + text.length() + " characters long; the limit is " + max)
                         : Optional.of(text),
                 text -> "\"...\"");
     }
@@ -167,7 +169,7 @@ final class ValueTypes {
     static ValueType<Path> path() {
         return pathAsWritten()
                 .then(
-                        "path; a relative one starts at the directory of this file",
+                        "path",
                         (path, place) ->
                                 Optional.of(place.reading().home().resolve(path).normalize()),
                         Path::toString);
@@ -196,7 +198,7 @@ final class ValueTypes {
         return path.then(
                 path.description(),
                 (file, place) -> file.getFileName() == null
-                        ? place.refuse(CONFIGURATION_BAD_VALUE, file + " is a directory; name a file in it")
+                        ? place.refuse(CONFIGURATION_BAD_VALUE, file + " is a directory; give the path of a file")
                         : Optional.of(file),
                 path.show());
     }
@@ -229,7 +231,7 @@ final class ValueTypes {
     static <T> ValueType<List<T>> oneOrList(ValueType<T> element, int max) {
         ValueType<List<T>> list = listOf(element, 1, max);
         return new ValueType<>(
-                element.description() + "; or a list of them",
+                element.description() + ", or a list of these",
                 (value, place) -> value instanceof TomlArray
                         ? list.reader().read(value, place)
                         : element.reader().read(value, place).map(List::of),
@@ -256,7 +258,8 @@ final class ValueTypes {
                 "tables",
                 (value, place) -> value instanceof TomlTable
                         ? place.refuse(
-                                CONFIGURATION_WRONG_TYPE, "write the heading with two brackets: " + table.heading())
+                                CONFIGURATION_WRONG_TYPE,
+                                        "write the table header with double brackets: " + table.heading())
                         : typed(TomlArray.class, "tables, each under " + table.heading(), value, place)
                                 .map(array -> entries(table, read, array, place)),
                 String::valueOf);
@@ -303,7 +306,7 @@ final class ValueTypes {
     /** The end of a sentence about a text that is refused: names a character that only looks like the right one, or a placeholder. */
     static String pasted(String text) {
         return PastedCharacter.in(text)
-                .map(character -> "; it has " + character)
+                .map(character -> "; it contains " + character)
                 .or(() -> Placeholder.inName(text).map(sentence -> "; " + sentence))
                 .orElse("");
     }
@@ -314,16 +317,15 @@ final class ValueTypes {
      * @param form what is expected, for people
      */
     static String addressRefusal(String text, String form, String example) {
-        String wanted = "is not " + form + ", as in \"" + example + "\"";
+        String wanted = "must be " + form + ", for example \"" + example + "\"";
         if (text.chars().anyMatch(Character::isWhitespace)) {
-            return wanted + "; it has a space in it"
-                    + Placeholder.inName(text).map("; "::concat).orElse("");
+            return wanted + "; it contains a space" + Placeholder.inName(text).map("; "::concat).orElse("");
         }
         Matcher numbers =
                 Pattern.compile("(?:.*[/@])?([0-9]+(?:\\.[0-9]*)+)(?::.*)?").matcher(text);
         return wanted
                 + (numbers.matches() && SocketAddressText.isMistyped(numbers.group(1))
-                        ? "; " + numbers.group(1) + " is no IP address"
+                        ? "; " + numbers.group(1) + " is not a valid IP address"
                         : "")
                 + pasted(text);
     }
@@ -380,7 +382,7 @@ final class ValueTypes {
     /** The address of an HTTP server that a member calls, with or without TLS. */
     static final class HttpAddress {
         static final ValueType<URI> TYPE = ValueTypes.secret(1000)
-                .then("`http://host:port`, or with `https`", HttpAddress::parse, URI::toString)
+                .then("`http://host:port` or `https://host:port`", HttpAddress::parse, URI::toString)
                 .reporting(Placeholder::reportInName);
 
         private static final int HIGHEST_PORT = 65_535;
@@ -399,8 +401,9 @@ final class ValueTypes {
             }
             return place.refuse(
                     CONFIGURATION_BAD_VALUE,
-                    "is not an address as \"http://127.0.0.1:26657\"; https is possible, user names and queries are not"
-                            + (text.chars().anyMatch(Character::isWhitespace) ? "; it has a space in it" : "")
+                    "must be an http or https address without a user name or query, such as"
+                            + " \"http://127.0.0.1:26657\""
+                            + (text.chars().anyMatch(Character::isWhitespace) ? "; it contains a space" : "")
                             + ValueTypes.pasted(text));
         }
 

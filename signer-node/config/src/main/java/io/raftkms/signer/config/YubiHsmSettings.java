@@ -41,61 +41,63 @@ public record YubiHsmSettings(
     static final Key<AdapterType> TYPE = Key.required(
             "type",
             ValueTypes.oneOf(AdapterType.class),
-            "With `usb` too, the HTTP interface of a yubihsm-connector on this host is asked.");
+            "raftkms always connects through yubihsm-connector. With `usb`, it uses a connector on the same host.");
     static final Key<URI> ADDR = Key.unset(
             "addr",
             ValueTypes.matching("`tcp://host:port`", "(tcp|https?)://[^/@?#\\s]{1,300}/?")
-                    .then("`tcp://host:port`, or `https://`", YubiHsmSettings::readConnector, URI::toString),
+                    .then("`tcp://host:port` or `https://host:port`", YubiHsmSettings::readConnector, URI::toString),
             "`" + CONNECTOR + "`",
             "Address of the yubihsm-connector.");
     static final Key<Integer> TIMEOUT_MS = Key.unused(
             "timeout_ms",
             ValueTypes.integer(0, Integer.MAX_VALUE),
-            "A signature that takes longer than 1 s is given up.");
+            "Signing times out after 1 s.");
     static final Table ADAPTER_TABLE =
-            new Table("adapter = { … }", "Inline table of `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
+            new Table("adapter = { … }",
+                    "An inline table in `[[providers.yubihsm]]`.", List.of(TYPE, ADDR, TIMEOUT_MS));
     static final Key<URI> ADAPTER = Key.required(
             "adapter",
             ValueTypes.table(ADAPTER_TABLE, YubiHsmSettings::readAdapter),
-            "How the device is reached; see below.");
+            "How to connect to the device. See below.");
 
     static final Key<Integer> AUTH_KEY =
             Key.required("key", ValueTypes.integer(1, HIGHEST_ID), "Id of the authentication key.");
     static final Key<Path> PASSWORD_FILE =
-            Key.unset("password_file", ValueTypes.path(), "", "The file that has its password, with mode 600.");
+            Key.unset("password_file", ValueTypes.path(), "",
+                    "File containing the password of the authentication key (mode 0600).");
     static final Key<String> PASSWORD = Key.unset(
             "password",
             ValueTypes.secret(1024),
             "",
-            "The password itself, as tmkms allows it. Use `password_file` instead.");
+            "The password in plain text, for compatibility with tmkms. Use `password_file` instead.");
     static final Table AUTH_TABLE = new Table(
-            "auth = { … }", "Inline table of `[[providers.yubihsm]]`.", List.of(AUTH_KEY, PASSWORD_FILE, PASSWORD));
+            "auth = { … }", "An inline table in `[[providers.yubihsm]]`.", List.of(AUTH_KEY, PASSWORD_FILE, PASSWORD));
     static final Key<Auth> AUTH = Key.required(
-            "auth", ValueTypes.table(AUTH_TABLE, YubiHsmSettings::readAuth), "Who opens the session; see below.");
+            "auth", ValueTypes.table(AUTH_TABLE, YubiHsmSettings::readAuth), "Credentials for the device. See below.");
 
     static final Key<Integer> KEY =
             Key.required("key", ValueTypes.integer(1, HIGHEST_ID), "Id of the key in the device.");
     static final Table KEYS_TABLE = new Table(
             "keys = [{ … }]",
-            "Inline tables of `[[providers.yubihsm]]`, one for each key.",
+            "Inline tables in `[[providers.yubihsm]]`, one per key.",
             List.of(KEY, KeyUse.CHAIN_IDS, KeyUse.NAME, KeyUse.ONLY_ED25519, KeyUse.PUBLIC_KEY, SoftsignSettings.TYPE));
     static final Key<List<Entry<OneKey>>> KEYS = Key.unset(
             "keys",
             ValueTypes.tables(KEYS_TABLE, YubiHsmSettings::readKey),
             "none",
-            "The keys in the device; see below. Commands that make the first one need none here.");
+            "The keys in the device. See below. You can omit this setting until you have created the first key.");
 
     static final Key<String> SERIAL_NUMBER = Key.unset(
             "serial_number",
             ValueTypes.matching("1-10 digits", "[0-9]{1,10}"),
             "any device",
-            "Serial number that the device must have.");
+            "The expected serial number of the device.");
     static final Key<Object> CONNECTOR_SERVER =
-            Key.unused("connector_server", ValueTypes.anything(), "yubihsm-connector serves other programs, too.");
+            Key.unused("connector_server", ValueTypes.anything(), "Other programs can use yubihsm-connector directly.");
 
     static final Table TABLE = new Table(
             "[[providers.yubihsm]]",
-            "Keys in a [YubiHSM 2](keys.md#yubihsm-2).",
+            "Keys in a [YubiHSM 2](../operate/keys/yubihsm.md).",
             List.of(ADAPTER, AUTH, KEYS, SERIAL_NUMBER, CONNECTOR_SERVER));
 
     /** The authentication key. Its text is what `config show` may print. */
@@ -194,7 +196,8 @@ public record YubiHsmSettings(
         try {
             return Optional.of(URI.create(http));
         } catch (IllegalArgumentException e) {
-            return place.refuse(MessageCode.CONFIGURATION_BAD_VALUE, ValueTypes.quoted(text) + " is no address");
+            return place.refuse(MessageCode.CONFIGURATION_BAD_VALUE,
+                    ValueTypes.quoted(text) + " is not a valid address");
         }
     }
 
@@ -203,9 +206,8 @@ public record YubiHsmSettings(
         if (section.read(TYPE).equals(Optional.of(AdapterType.USB))) {
             section.notice(
                     TYPE,
-                    "raftkms does not open USB devices itself, but asks the HTTP interface of yubihsm-connector:"
-                            + " start that on this host, and write adapter = { type = \"http\", addr = \"tcp://"
-                            + address.getAuthority() + "\" }");
+                    "raftkms does not open USB devices directly: start yubihsm-connector on this host, and set"
+                            + " adapter = { type = \"http\", addr = \"tcp://" + address.getAuthority() + "\" }");
         }
         return section.ifSound(() -> address);
     }
@@ -213,12 +215,12 @@ public record YubiHsmSettings(
     private static Optional<Auth> readAuth(Section section) {
         if (section.has(PASSWORD_FILE) == section.has(PASSWORD)) {
             section.problem(
-                    PASSWORD_FILE, MessageCode.CONFIGURATION_MISSING_KEY, "give either password_file or password");
+                    PASSWORD_FILE, MessageCode.CONFIGURATION_MISSING_KEY, "set either password_file or password");
         } else if (section.has(PASSWORD)) {
             section.notice(
                     PASSWORD,
-                    "whoever reads this file has the password: write it to a file of mode 600, and name that"
-                            + " in password_file");
+                    "anyone who can read this file can see the password: move it to a file with mode 0600, and set"
+                            + " password_file");
         }
         return section.ifSound(() ->
                 new Auth(section.value(AUTH_KEY), new Password(section.read(PASSWORD_FILE), section.read(PASSWORD))));

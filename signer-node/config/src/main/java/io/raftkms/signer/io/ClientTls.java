@@ -48,7 +48,7 @@ public final class ClientTls {
             context.init(identity, new TrustManager[] {trust}, null);
             return context;
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this Java has no TLS", e);
+            throw new IllegalStateException("this Java runtime does not support TLS", e);
         }
     }
 
@@ -76,7 +76,7 @@ public final class ClientTls {
             }
             return pkix(store);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java cannot keep certificates in memory", e);
+            throw new IllegalStateException("this Java runtime cannot keep certificates in memory", e);
         }
     }
 
@@ -87,7 +87,7 @@ public final class ClientTls {
             factory.init(store);
             return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this Java cannot check certificates", e);
+            throw new IllegalStateException("this Java runtime cannot check certificates", e);
         }
     }
 

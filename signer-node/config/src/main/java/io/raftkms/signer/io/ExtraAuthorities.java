@@ -49,16 +49,16 @@ public record ExtraAuthorities(List<X509Certificate> certificates) {
     private static ExtraAuthorities parse(String pem, String source) {
         List<String> blocks = HostTrust.blocks(pem).toList();
         if (blocks.isEmpty()) {
-            throw new IllegalArgumentException(source + " has no certificate in PEM");
+            throw new IllegalArgumentException(source + " contains no PEM certificate");
         }
         List<X509Certificate> parsed =
                 blocks.stream().flatMap(HostTrust::parsed).toList();
         if (parsed.size() < blocks.size()) {
-            throw new IllegalArgumentException(source + " has a damaged certificate");
+            throw new IllegalArgumentException(source + " contains a damaged certificate");
         }
         ExtraAuthorities authorities = new ExtraAuthorities(parsed);
         if (authorities.pem().length() > LONGEST_PEM) {
-            throw new IllegalArgumentException(source + " has more than " + LONGEST_PEM
+            throw new IllegalArgumentException(source + " contains more than " + LONGEST_PEM
                     + " bytes of certificates; keep only the CA that issued the node's certificate");
         }
         return authorities;
@@ -82,7 +82,7 @@ public record ExtraAuthorities(List<X509Certificate> certificates) {
                     + Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(certificate.getEncoded())
                     + "\n-----END CERTIFICATE-----\n";
         } catch (CertificateEncodingException e) {
-            throw new IllegalStateException("a certificate that was read has no encoding", e);
+            throw new IllegalStateException("cannot encode a parsed certificate", e);
         }
     }
 }

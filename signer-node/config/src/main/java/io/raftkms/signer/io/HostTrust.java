@@ -200,7 +200,7 @@ final class HostTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw new CertificateException("the host's CAs identify only servers");
+        throw new CertificateException("the host's CAs are used only to verify servers");
     }
 
     @Override

@@ -7,6 +7,6 @@ public final class TooLongException extends IOException {
     private static final long serialVersionUID = 1L;
 
     TooLongException(long limit) {
-        super("the answer has more than " + limit + " bytes");
+        super("the response is larger than " + limit + " bytes");
     }
 }

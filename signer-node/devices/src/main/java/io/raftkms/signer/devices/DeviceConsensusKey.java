@@ -116,14 +116,15 @@ public final class DeviceConsensusKey implements ConsensusKey {
 
     private static String reason(Throwable failure, Duration limit) {
         return failure instanceof TimeoutException
-                ? "the device does not answer within " + limit.toSeconds() + " s"
+                ? "the device did not answer within " + limit.toSeconds() + " s"
                 : String.valueOf(failure.getMessage());
     }
 
     private static String otherKey(String name, ConsensusPublicKey found, ConsensusPublicKey expected) {
-        return "the device has another key under the name " + name + ": its address is " + ConsensusAddress.of(found)
-                + ", not " + ConsensusAddress.of(expected) + ". Put the right key there. If this one is right,"
-                + " correct its table in raftkms.toml, and run raftkms reload";
+        return "the device holds a different key under the name " + name + ": its address is "
+                + ConsensusAddress.of(found) + ", not " + ConsensusAddress.of(expected) + ". Put the correct key"
+                + " in the device. If the device's key is the correct one, fix its table in raftkms.toml and run"
+                + " raftkms reload";
     }
 
     @Override
@@ -219,12 +220,12 @@ public final class DeviceConsensusKey implements ConsensusKey {
     private String late() {
         String last = trouble;
         String said = last.isEmpty()
-                ? device.traits().place() + " gives no signature with key " + name
-                        + " in time: see whether it works, and whether this host reaches it"
+                ? device.traits().place() + " did not sign with key " + name
+                        + " in time: check that it works and is reachable from this host"
                 : last;
         return thread.busy().compareTo(STUCK) < 0
                 ? said
-                : said + ". A call to it has not returned for more than " + STUCK.toSeconds()
+                : said + ". A call to the device has been stuck for more than " + STUCK.toSeconds()
                         + " s: restart this member once the device works";
     }
 
@@ -309,7 +310,8 @@ public final class DeviceConsensusKey implements ConsensusKey {
             try {
                 executor.execute(task);
             } catch (RejectedExecutionException e) {
-                task.fail(executor.isShutdown() ? "the key is closed" : QUEUE + " signatures of the key are waiting");
+                task.fail(executor.isShutdown() ? "the key is closed" :
+                        QUEUE + " signing requests are already queued for this key");
             }
             // A device that hangs would fill the queue with requests that nobody waits for.
             task.result.whenComplete((done, failure) -> executor.remove(task));

@@ -94,7 +94,7 @@ public final class DeviceNotes {
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {
-            LOG.warn("{} cannot be read, and is ignored: {}", file, PlainCause.of(e));
+            LOG.warn("ignoring {}, which cannot be read: {}", file, PlainCause.of(e));
             return Optional.empty();
         }
     }
@@ -113,7 +113,7 @@ public final class DeviceNotes {
             DurableFiles.replace(file, (subject + "\n" + text).getBytes(StandardCharsets.UTF_8));
             giveToMember(file);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written, so the next start will not know it: {}", file, PlainCause.of(e));
+            LOG.warn("cannot write {}, so its information will be missing after a restart: {}", file, PlainCause.of(e));
         }
     }
 

@@ -93,8 +93,8 @@ public final class KeyRing implements AutoCloseable {
             if (ConsensusAddress.of(place.key.publicKey()).equals(ConsensusAddress.of(publicKey))) {
                 throw new KeyFaultException(
                         MessageCode.CONFIGURATION_CONFLICT,
-                        "chain " + chainId + " has the key of address " + ConsensusAddress.of(publicKey) + " twice: in "
-                                + place.name + " and " + name);
+                        "chain " + chainId + " has the key with address " + ConsensusAddress.of(publicKey)
+                                + " twice: in " + place.name + " and " + name);
             }
         }
     }
@@ -136,7 +136,7 @@ public final class KeyRing implements AutoCloseable {
             throw new KeyFaultException(
                     MessageCode.CONFIGURATION_AMBIGUOUS_KEY,
                     "chain " + chainId + " has " + found.size() + " keys (" + names(found)
-                            + "): choose with key = \"NAME\"");
+                            + "): select one with key = \"NAME\"");
         }
         if (found.isEmpty()) {
             throw new KeyFaultException(MessageCode.CONFIGURATION_NO_KEY, "chain " + chainId + " has no key");

@@ -64,8 +64,8 @@ public final class KeyStores {
         seed.destroy();
         throw new KeyFaultException(
                 MessageCode.KEY_DAMAGED,
-                file.path() + " has the key of address " + ConsensusAddress.of(found) + ", not that of public_key, "
-                        + ConsensusAddress.of(file.publicKey().get()),
+                file.path() + " contains the key with address " + ConsensusAddress.of(found)
+                        + ", but public_key has address " + ConsensusAddress.of(file.publicKey().get()),
                 "Copy the right key file again, or correct public_key.");
     }
 
@@ -100,6 +100,6 @@ public final class KeyStores {
         throw new KeyFaultException(
                 MessageCode.UNSUPPORTED_PROVIDER,
                 "key " + settings.name() + ": this program was built without the module for its provider",
-                "Use a released program, which has all providers.");
+                "Use a release build, which includes all providers.");
     }
 }

@@ -38,7 +38,7 @@ public record StrayKeyFile(Path file, String what) {
 
     /** A sentence without its full stop. */
     public String warning() {
-        return file + " holds " + what + ", and does not belong into the home of a member with a share";
+        return file + " holds " + what + ", which must not be kept in the home directory of a member with a key share";
     }
 
     /**
@@ -88,7 +88,7 @@ public record StrayKeyFile(Path file, String what) {
             return keys.stream()
                     .filter(key -> HorcruxShardFile.isShardOf(content, key))
                     .findFirst()
-                    .map(key -> "a shard of Horcrux for key " + ConsensusAddress.of(key));
+                    .map(key -> "a Horcrux shard of key " + ConsensusAddress.of(key));
         }
         if (ShareFile.isShareFile(content)) {
             return Optional.of(ShareFile.parse(content))

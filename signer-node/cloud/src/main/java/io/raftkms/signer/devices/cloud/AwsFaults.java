@@ -31,8 +31,8 @@ import software.amazon.awssdk.services.kms.model.KeySpec;
  */
 final class AwsFaults {
     static final String LATE_CREDENTIALS =
-            "cannot be used: AWS gives no credentials in time; check the way from this host"
-                    + " to AWS STS, or to the service that gives this host its role";
+            "cannot be used: the request for AWS credentials timed out; check the connection from this host to AWS"
+                    + " STS, or to the service that provides this host's role";
 
     /** The signature covers the time, too. */
     private static final Set<String> BAD_SIGNATURE = Set.of(
@@ -94,13 +94,14 @@ final class AwsFaults {
         String reason = CredentialSearch.failures(String.valueOf(failure.getMessage()));
         String cause = reason.isEmpty()
                 ? "no credentials were found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or give the host a role"
-                : "AWS gives no credentials: " + PrintableText.quote(reason, LONGEST_TEXT);
-        return of("cannot be used: " + cause + ". As the user of the member, aws sts get-caller-identity must work");
+                : "AWS returned no credentials: " + PrintableText.quote(reason, LONGEST_TEXT);
+        return of("cannot be used: " + cause
+                + ". Check that aws sts get-caller-identity works for the user that runs the member");
     }
 
     /** @param failure of the SDK's reader, which does not ignore a byte-order mark */
     KeyUnusableException damagedFiles(IllegalArgumentException failure) {
-        return of("cannot be used: a configuration file of AWS, as in ~/.aws, is not as AWS wants it: "
+        return of("cannot be used: an AWS configuration file (usually in ~/.aws) is invalid: "
                 + PrintableText.quote(String.valueOf(failure.getMessage()), LONGEST_TEXT)
                 + ". If that line looks right, save the file as UTF-8 without a byte-order mark");
     }
@@ -129,34 +130,35 @@ final class AwsFaults {
     private String refused(AwsServiceException refusal) {
         String code = code(refusal);
         if (BAD_SIGNATURE.contains(code)) {
-            return "refuses: the secret access key does not fit the access key, or the clock of this host is wrong";
+            return "cannot be used: the secret access key does not match the access key, or this host's clock is wrong";
         }
         return switch (code) {
             case "AccessDeniedException", "AccessDenied" ->
-                "refuses: allow the actions kms:GetPublicKey and kms:Sign in"
-                        + " the policy of the key or of the caller" + said(refusal);
-            case "ExpiredTokenException", "ExpiredToken" -> "refuses: the credentials have expired; renew them";
+                "cannot be used: allow the actions kms:GetPublicKey and kms:Sign in the policy of the key or of"
+                        + " the caller" + said(refusal);
+            case "ExpiredTokenException", "ExpiredToken" -> "cannot be used: the credentials have expired; renew them";
             case "UnrecognizedClientException", "InvalidClientTokenId", "MissingAuthenticationToken" ->
-                "refuses: AWS does not know the access key; check AWS_ACCESS_KEY_ID, and AWS_SESSION_TOKEN if it is"
-                        + " temporary";
+                "cannot be used: AWS does not know the access key; check AWS_ACCESS_KEY_ID, and AWS_SESSION_TOKEN"
+                        + " if it is temporary";
             case "DisabledException" -> "is disabled; run: aws kms enable-key --key-id " + key;
             case "KMSInvalidStateException" ->
-                "cannot sign in its present state; if it is pending deletion, run: aws kms"
-                        + " cancel-key-deletion and aws kms enable-key" + said(refusal);
+                "cannot sign in its current state; if it is pending deletion, run: aws kms cancel-key-deletion and"
+                        + " aws kms enable-key" + said(refusal);
             case "NotFoundException", "InvalidArnException" -> "does not exist; check key and region" + said(refusal);
             case "InvalidKeyUsageException", "UnsupportedOperationException" ->
                 wrongSpec(KeySpec.UNKNOWN_TO_SDK_VERSION);
             case "ThrottlingException", "Throttling", "RequestLimitExceeded", "TooManyRequestsException" ->
-                "is throttled: this account makes too many requests in the region; find out what makes them, or ask"
-                        + " AWS for a higher quota";
+                "is throttled: this account makes too many requests in the region; find their source, or ask AWS"
+                        + " for a higher quota";
             default -> other(refusal, code);
         };
     }
 
     private static String other(AwsServiceException refusal, String code) {
         return refusal.statusCode() >= SERVER_ERROR
-                ? "has a fault at AWS (" + refusal.statusCode() + " " + code + "); see health.aws.amazon.com"
-                : "refuses with " + refusal.statusCode() + " " + code + said(refusal);
+                ? "is unavailable because of an AWS server error (" + refusal.statusCode() + " " + code
+                        + "); see health.aws.amazon.com"
+                : "cannot be used: AWS returned " + refusal.statusCode() + " " + code + said(refusal);
     }
 
     private static String said(AwsServiceException refusal) {
@@ -168,23 +170,22 @@ final class AwsFaults {
 
     private String unanswered(SdkException failure) {
         if (has(failure, UnknownHostException.class)) {
-            return "is out of reach: the host " + host + " is unknown; check the region and the name server";
+            return "is unreachable: cannot resolve the host " + host + "; check the region and DNS";
         }
         if (failure instanceof ApiCallTimeoutException
                 || failure instanceof ApiCallAttemptTimeoutException
                 || failure instanceof AbortedException
                 || has(failure, SocketTimeoutException.class)) {
-            return "does not answer in time; check the way from this host to " + host;
+            return "did not answer in time; check the connection from this host to " + host;
         }
         if (has(failure, ConnectException.class)) {
-            return "is out of reach: no connection to " + host + "; check network, firewall and endpoint";
+            return "is unreachable: cannot connect to " + host + "; check the network, firewall and endpoint";
         }
         if (has(failure, SSLException.class)) {
-            return "is out of reach: "
-                    + NoTrustStoreException.reasonOf(failure)
+            return "is unreachable: " + NoTrustStoreException.reasonOf(failure)
                             .orElse(host + " has no TLS certificate that this host trusts");
         }
-        return "is out of reach: " + reason(failure);
+        return "is unreachable: " + reason(failure);
     }
 
     private static String reason(Throwable failure) {

@@ -215,7 +215,7 @@ public final class AwsKmsDevice implements KeyDevice {
             throw caller.faults().of(AwsFaults.LATE_CREDENTIALS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw caller.faults().of("was interrupted");
+            throw caller.faults().of("did not answer before the call was interrupted");
         }
         Duration left = patience.minusNanos(System.nanoTime() - begun);
         try {
@@ -263,8 +263,8 @@ public final class AwsKmsDevice implements KeyDevice {
             Optional<String> named = ofArn(settings.key());
             Optional<String> set = settings.region();
             if (named.isPresent() && set.isPresent() && !named.equals(set)) {
-                throw new KeyUnusableException("AWS KMS: the ARN of the key names the region " + named.get()
-                        + ", the setting region is " + set.get() + "; remove the setting, or correct one of them");
+                throw new KeyUnusableException("AWS KMS: the key's ARN is in region " + named.get()
+                        + ", but region is set to " + set.get() + "; remove the setting, or correct one of them");
             }
             Optional<String> region = set.or(() -> named);
             return region.isPresent() ? Region.of(region.get()) : ofEnvironment();
@@ -283,7 +283,8 @@ public final class AwsKmsDevice implements KeyDevice {
                         .getRegion();
             } catch (SdkClientException e) {
                 throw new KeyUnusableException(
-                        "AWS KMS: no region is known; set region = \"...\" in [[providers.awskms]], or AWS_REGION", e);
+                        "AWS KMS: no region is configured; set region = \"...\" in [[providers.awskms]], or"
+                                + " AWS_REGION", e);
             }
         }
     }

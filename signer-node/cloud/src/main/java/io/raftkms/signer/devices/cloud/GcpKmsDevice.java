@@ -138,8 +138,8 @@ public final class GcpKmsDevice implements KeyDevice {
         } catch (IOException | RuntimeException e) {
             // Without a cause: a parser can quote what it read.
             throw new KeyUnusableException(
-                    "Google Cloud KMS: " + file + " is no key file of a service account; make one"
-                            + " with: gcloud iam service-accounts keys create");
+                    "Google Cloud KMS: " + file + " is not a service account key file; create one with: gcloud iam"
+                            + " service-accounts keys create");
         } finally {
             Arrays.fill(content, (byte) 0);
         }
@@ -150,11 +150,12 @@ public final class GcpKmsDevice implements KeyDevice {
         try {
             return search.answer(patience);
         } catch (ExecutionException e) {
-            throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found; set credentials_file or"
-                    + " GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account, or give this host one");
+            throw new KeyUnusableException("Google Cloud KMS: no usable credentials were found; set"
+                    + " credentials_file or GOOGLE_APPLICATION_CREDENTIALS to the key file of a service account,"
+                    + " or attach a service account to this host");
         } catch (TimeoutException e) {
-            throw new KeyUnusableException("Google Cloud KMS: no credentials were found in time; set credentials_file,"
-                    + " or see whether the metadata service of this host answers");
+            throw new KeyUnusableException("Google Cloud KMS: no credentials were found in time; set"
+                    + " credentials_file, or check that the metadata service of this host answers");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new KeyUnusableException("Google Cloud KMS: interrupted while looking for credentials");
@@ -217,13 +218,13 @@ public final class GcpKmsDevice implements KeyDevice {
     private void checkName(JsonNode answer) throws KeyUnusableException {
         String name = answer.path("name").asText();
         if (!name.endsWith(settings.key().substring(settings.key().indexOf(LOCATIONS)))) {
-            throw service.fault("was asked for, and another key answered; check the endpoint");
+            throw service.fault("was requested, but the response is for a different key; check the endpoint");
         }
     }
 
     private KeyUnusableException damaged(String what) {
-        return service.fault("sent a " + what
-                + " whose checksum is wrong or missing; if this stays, check the endpoint and" + " proxies on the way");
+        return service.fault("returned a " + what
+                + " with a wrong or missing checksum; if this persists, check the endpoint and any proxies");
     }
 
     private static long checksum(byte[] bytes) {

@@ -88,13 +88,13 @@ final class GcpService {
             Duration left = Duration.ofNanos(end - System.nanoTime());
             return parsed(BoundedCall.send(http, request.build(), LONGEST_ANSWER, left));
         } catch (TimeoutException e) {
-            throw fault("does not answer in time; check the way from this host to " + base.getAuthority());
+            throw fault("did not answer in time; check the connection from this host to " + base.getAuthority());
         } catch (ExecutionException e) {
-            throw fault("is out of reach: no connection to " + base.getAuthority() + " (" + PlainCause.of(e)
-                    + "); check network, name server, firewall and endpoint");
+            throw fault("is unreachable: cannot connect to " + base.getAuthority() + " (" + PlainCause.of(e)
+                    + "); check the network, DNS, firewall and endpoint");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw fault("was interrupted");
+            throw fault("did not answer before the call was interrupted");
         }
     }
 
@@ -136,16 +136,19 @@ final class GcpService {
             return "is not enabled; run: gcloud kms keys versions enable";
         }
         return switch (status) {
-            case UNAUTHENTICATED -> "refuses the access token; check the credentials, and the clock of this host";
-            case FORBIDDEN -> "refuses: give the service account the role roles/cloudkms.signerVerifier on the key";
+            case UNAUTHENTICATED ->
+                    "cannot be used: the access token was rejected; check the credentials and this host's clock";
+            case FORBIDDEN ->
+                    "cannot be used: give the service account the role roles/cloudkms.signerVerifier on the key";
             case NOT_FOUND -> "does not exist; check the resource name";
             case TOO_MANY ->
-                "is throttled: the project makes too many requests; find out what makes them, or ask Google"
-                        + " for a higher quota";
+                "is throttled: the project makes too many requests; find their source, or ask Google for a higher"
+                        + " quota";
             default ->
                 status >= SERVER_ERROR
-                        ? "has a fault at Google, status " + status + "; see status.cloud.google.com"
-                        : "refuses with status " + status;
+                        ? "is unavailable because of a Google server error (status " + status
+                                + "); see status.cloud.google.com"
+                        : "cannot be used: Google returned status " + status;
         };
     }
 
@@ -185,15 +188,17 @@ final class GcpService {
                 return headers.get(limit.toNanos(), TimeUnit.NANOSECONDS);
             } catch (TimeoutException e) {
                 throw new KeyUnusableException(
-                        "Google Cloud KMS: the token server does not answer in time; check the way from this host to oauth2.googleapis.com");
+                        "Google Cloud KMS: the token server did not answer in time; check the connection from this"
+                                + " host to oauth2.googleapis.com");
             } catch (ExecutionException e) {
                 refused = true;
                 // Without the text of the library, which can repeat what was sent and answered.
                 throw new KeyUnusableException(
-                        "Google Cloud KMS: there is no access token for these credentials; "
+                        "Google Cloud KMS: cannot get an access token for these credentials; "
                                 + NoTrustStoreException.reasonOf(e)
                                         .orElse(
-                                                "check that the key of the service account still exists, and the clock of this host"));
+                                                "check that the service account key still exists and that this"
+                                                        + " host's clock is correct"));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new KeyUnusableException("Google Cloud KMS: interrupted while waiting for an access token");

@@ -72,8 +72,8 @@ public final class LedgerDevice implements KeyDevice {
     public LedgerDevice(LedgerSettings settings) {
         this(settings, TRAITS.deadline());
         LOG.warn(
-                "the validator app of the Ledger signs no vote extensions, and at most {} bytes; after each start of the"
-                        + " app, accept the height with the buttons",
+                "the Ledger's validator app cannot sign vote extensions or messages larger than {} bytes; each"
+                        + " time the app starts, confirm the height with the buttons",
                 LARGEST_MESSAGE);
     }
 
@@ -105,19 +105,19 @@ public final class LedgerDevice implements KeyDevice {
             link = new LedgerLink(connector.connect());
         } catch (AccessDeniedException e) {
             throw new KeyUnusableException(
-                    "the Ledger cannot be used: " + e.getFile() + " is closed to this user; add a"
-                            + " udev rule for the vendor 2c97",
+                    "the Ledger cannot be used: this user has no permission to open " + e.getFile()
+                            + "; add a udev rule for vendor id 2c97",
                     e);
         } catch (IOException e) {
             // LedgerFinder also sees devices that are hidden from a service.
             throw new KeyUnusableException(
-                    "the Ledger cannot be opened: plug it in, and check the setting device; a service sees it only if its"
-                            + " unit allows that, as docs/keys.md shows",
+                    "the Ledger cannot be opened: plug it in and check the device setting; a systemd service also"
+                            + " needs access to the device (see docs/operate/keys/ledger.md)",
                     e);
         }
         byte[] key = call(PUBLIC_KEY, 0, new byte[0]);
         if (key.length != KeyType.ED25519.publicKeyBytes()) {
-            throw new KeyUnusableException("the Ledger gives no public key: open its Tendermint validator app");
+            throw new KeyUnusableException("the Ledger returned no public key: open its Tendermint validator app");
         }
         return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(key));
     }
@@ -128,8 +128,8 @@ public final class LedgerDevice implements KeyDevice {
             throw new KeyUnusableException("the Ledger is not open");
         }
         if (bytes.size() > LARGEST_MESSAGE) {
-            throw new KeyUnusableException("the app of the Ledger signs at most " + LARGEST_MESSAGE + " bytes, not "
-                    + bytes.size() + "; keep the key of this chain elsewhere");
+            throw new KeyUnusableException("the Ledger app signs at most " + LARGEST_MESSAGE + " bytes, not "
+                    + bytes.size() + "; use a different provider for this chain's key");
         }
         ByteString known = signed.get(bytes);
         if (known != null) {
@@ -178,14 +178,14 @@ public final class LedgerDevice implements KeyDevice {
 
     private static String refusal(int status) {
         return switch (status) {
-            case UNREADABLE -> "the app of the Ledger refuses: it knows no such message, only votes and proposals";
+            case UNREADABLE -> "the Ledger app refused the message: it signs only votes and proposals";
             case ALREADY_SIGNED ->
-                "the app of the Ledger refuses: it signed this step or a later one before, and signs"
-                        + " nothing twice; it goes on with the next step";
+                "the Ledger app refused to sign: it has already signed this step or a later one; signing resumes"
+                        + " at the next step";
             case REJECTED ->
-                "the Ledger refuses: somebody rejected the height with the buttons, or its key is not ready";
+                "the Ledger refused to sign: the height was rejected with the buttons, or the key is not ready";
             default ->
-                "the Ledger refuses with status " + Integer.toHexString(status)
+                "the Ledger refused with status " + Integer.toHexString(status)
                         + ": unlock it, and open its Tendermint validator app";
         };
     }
@@ -237,7 +237,7 @@ public final class LedgerDevice implements KeyDevice {
                         .sorted()
                         .toList();
             } catch (IOException e) {
-                throw new KeyUnusableException("the Ledger cannot be searched for: " + classes + " is not readable", e);
+                throw new KeyUnusableException("cannot search for a Ledger: " + classes + " is not readable", e);
             }
         }
 

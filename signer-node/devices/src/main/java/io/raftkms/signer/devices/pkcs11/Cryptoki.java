@@ -133,9 +133,9 @@ interface Cryptoki {
                 return "; the PIN is locked now";
             }
             if (hasOneTryLeft()) {
-                return "; one try is left";
+                return "; one attempt is left";
             }
-            return (flags & FEW_TRIES_LEFT) != 0 ? "; few tries are left" : "";
+            return (flags & FEW_TRIES_LEFT) != 0 ? "; only a few attempts are left" : "";
         }
 
         @Override
@@ -163,53 +163,55 @@ interface Cryptoki {
 
     /** What functions of PKCS#11 return, {@code CKR_...}, with its meaning for operators. */
     enum ReturnValue {
-        OK(0x0, "it works"),
-        HOST_MEMORY(0x2, "the module got no memory: give this process more"),
+        OK(0x0, "success"),
+        HOST_MEMORY(0x2, "the module is out of memory: give this process more memory"),
         SLOT_ID_INVALID(0x3, "the token is no longer in its slot: plug it in"),
-        GENERAL_ERROR(0x5, "the module failed: see its own log, and whether it finds its configuration"),
+        GENERAL_ERROR(0x5, "the module failed: check its log, and that it can find its configuration"),
         FUNCTION_FAILED(0x6, "the device failed: see the module's own log"),
-        ARGUMENTS_BAD(0x7, "the module does not take what it was given: install a newer one"),
-        CANT_LOCK(0xA, "the module cannot be used by several threads: install a newer one"),
-        ATTRIBUTE_SENSITIVE(0x11, "the device does not show it"),
-        ATTRIBUTE_TYPE_INVALID(0x12, "the device does not have it"),
-        DATA_INVALID(0x20, "the device does not sign such a message"),
+        ARGUMENTS_BAD(0x7, "the module rejected the arguments: install a newer version"),
+        CANT_LOCK(0xA, "the module does not support multiple threads: install a newer version"),
+        ATTRIBUTE_SENSITIVE(0x11, "the device does not reveal this attribute"),
+        ATTRIBUTE_TYPE_INVALID(0x12, "the device does not have this attribute"),
+        DATA_INVALID(0x20, "the device cannot sign this kind of message"),
         DATA_LEN_RANGE(0x21, "the message is too long for the device: make vote extensions shorter"),
         DEVICE_ERROR(0x30, "the device failed or cannot be reached: check it, its connection and the module's own log"),
-        DEVICE_MEMORY(0x31, "the device has no memory left: close sessions of other programs"),
-        DEVICE_REMOVED(0x32, "the device is gone: plug it in, or restore its connection"),
-        FUNCTION_CANCELED(0x50, "the device gave up: see whether somebody else uses it"),
+        DEVICE_MEMORY(0x31, "the device is out of memory: close other programs' sessions"),
+        DEVICE_REMOVED(0x32, "the device was disconnected: plug it in, or restore its connection"),
+        FUNCTION_CANCELED(0x50, "the device canceled the operation: check whether another program is using it"),
         FUNCTION_NOT_SUPPORTED(
-                0x54, "the device cannot do this: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA for secp256k1"),
-        KEY_HANDLE_INVALID(0x60, "the key is gone: see whether somebody has deleted it"),
-        KEY_SIZE_RANGE(0x62, "the key does not fit `algorithm`: correct that, or create another key"),
-        KEY_TYPE_INCONSISTENT(0x63, "the key does not fit `algorithm`: correct that, or create another key"),
-        KEY_FUNCTION_NOT_PERMITTED(0x68, "the key may not sign: create one with CKA_SIGN"),
+                0x54, "the device does not support this operation: it needs CKM_EDDSA for Ed25519, or CKM_ECDSA"
+                        + " for secp256k1"),
+        KEY_HANDLE_INVALID(0x60, "the key no longer exists: check whether it was deleted"),
+        KEY_SIZE_RANGE(0x62, "the key does not match `algorithm`: correct the setting, or create a new key"),
+        KEY_TYPE_INCONSISTENT(0x63, "the key does not match `algorithm`: correct the setting, or create a new key"),
+        KEY_FUNCTION_NOT_PERMITTED(0x68, "the key is not permitted to sign: create a key with CKA_SIGN"),
         MECHANISM_INVALID(
                 0x70,
-                "the device cannot sign with this key, or not at all with Ed25519 (CKM_EDDSA) or secp256k1"
-                        + " (CKM_ECDSA): see `pkcs11-tool -M`, and the maker's notes on firmware and FIPS mode"),
-        MECHANISM_PARAM_INVALID(0x71, "the device wants another kind of signature: update its firmware and module"),
+                "the device cannot sign with this key, or does not support Ed25519 (CKM_EDDSA) or secp256k1"
+                        + " (CKM_ECDSA): see `pkcs11-tool -M`, and the vendor's notes on firmware and FIPS mode"),
+        MECHANISM_PARAM_INVALID(0x71, "the device rejected the signing parameters: update its firmware and module"),
         PIN_INCORRECT(0xA0, "the PIN is wrong"),
-        PIN_INVALID(0xA1, "the PIN has characters that the device does not take"),
+        PIN_INVALID(0xA1, "the PIN contains characters that the device does not accept"),
         PIN_LEN_RANGE(0xA2, "the PIN is too short or too long"),
         PIN_EXPIRED(0xA3, "the PIN has expired: set a new one"),
-        PIN_LOCKED(0xA4, "the PIN is locked after too many wrong ones: unlock it as security officer"),
+        PIN_LOCKED(0xA4, "the PIN is locked after too many failed attempts: unlock it as security officer"),
         SESSION_CLOSED(0xB0, "the session was closed"),
-        SESSION_COUNT(0xB1, "the device has no session left: close those of other programs"),
-        SESSION_HANDLE_INVALID(0xB3, "the device has forgotten the session"),
-        TOKEN_NOT_PRESENT(0xE0, "the token is gone: plug it in, or restore its connection"),
-        TOKEN_NOT_RECOGNIZED(0xE1, "the module does not know this kind of token: install the one of its maker"),
-        USER_ALREADY_LOGGED_IN(0x100, "somebody is logged in"),
+        SESSION_COUNT(0xB1, "the device has no free session: close other programs' sessions"),
+        SESSION_HANDLE_INVALID(0xB3, "the session is no longer valid"),
+        TOKEN_NOT_PRESENT(0xE0, "the token was disconnected: plug it in, or restore its connection"),
+        TOKEN_NOT_RECOGNIZED(0xE1,
+                "the module does not recognize this token: install the module from the token's vendor"),
+        USER_ALREADY_LOGGED_IN(0x100, "a user is already logged in"),
         USER_NOT_LOGGED_IN(
                 0x101,
-                "the device has logged this process out, or it wants the PIN for each signature: such a key cannot be"
-                        + " used, create one without CKA_ALWAYS_AUTHENTICATE"),
+                "the device logged this process out, or the key requires the PIN for each signature; in the second"
+                        + " case, create a key without CKA_ALWAYS_AUTHENTICATE"),
         USER_PIN_NOT_INITIALIZED(0x102, "the token has no user PIN: set one as security officer"),
-        USER_ANOTHER_ALREADY_LOGGED_IN(0x104, "the security officer is logged in: log out there"),
-        BUFFER_TOO_SMALL(0x150, "the device returns more than expected: the key does not fit `algorithm`"),
+        USER_ANOTHER_ALREADY_LOGGED_IN(0x104, "the security officer is logged in: close that session"),
+        BUFFER_TOO_SMALL(0x150, "the device returned more data than expected: the key does not match `algorithm`"),
         CRYPTOKI_NOT_INITIALIZED(0x190, "the module was shut down"),
         CRYPTOKI_ALREADY_INITIALIZED(0x191, "the module is in use"),
-        UNKNOWN(-1, "the device refuses: look the code up in its maker's manual");
+        UNKNOWN(-1, "the device returned an error: look up the code in the vendor's manual");
 
         private final long code;
         private final String meaning;

@@ -80,15 +80,15 @@ final class NativeCryptoki implements Cryptoki {
             module = NativeLibrary.getInstance(library.toString(), Map.of(Library.OPTION_OPEN_FLAGS, RTLD_NOW));
         } catch (UnsatisfiedLinkError e) {
             throw new KeyUnusableException(
-                    "the PKCS#11 module " + library + " cannot be loaded: install the one for "
-                            + System.getProperty("os.arch") + " and all libraries that it needs, which `ldd " + library
+                    "the PKCS#11 module " + library + " cannot be loaded: install the build for "
+                            + System.getProperty("os.arch") + " and its dependencies, which `ldd " + library
                             + "` lists (" + reason(e) + ")",
                     e);
         }
         try {
             getFunctionList = module.getFunction("C_GetFunctionList");
         } catch (UnsatisfiedLinkError e) {
-            throw new KeyUnusableException(library + " is no PKCS#11 module: correct `module`", e);
+            throw new KeyUnusableException(library + " is not a PKCS#11 module: correct `module`", e);
         }
         try (Memory list = new Memory(Native.POINTER_SIZE)) {
             check("C_GetFunctionList", getFunctionList.invokeLong(new Object[] {list}));
@@ -103,9 +103,9 @@ final class NativeCryptoki implements Cryptoki {
             Native.getNativeSize(long.class);
         } catch (LinkageError e) {
             throw new KeyUnusableException(
-                    "raftkms cannot load the library that calls PKCS#11 modules, which it unpacks to XDG_CACHE_HOME,"
-                            + " ~/.cache or the temporary directory: mount that without noexec (" + e.getMessage()
-                            + ")",
+                    "raftkms cannot load its PKCS#11 helper library. The library is unpacked to XDG_CACHE_HOME,"
+                            + " ~/.cache or the temporary directory: mount that directory without noexec ("
+                            + e.getMessage() + ")",
                     e);
         }
     }

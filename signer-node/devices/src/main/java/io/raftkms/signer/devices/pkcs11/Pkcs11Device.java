@@ -202,12 +202,10 @@ public final class Pkcs11Device implements KeyDevice {
             }
             throw new KeyUnusableException(
                     settings.publicKey().isPresent()
-                            ? "signatures of the key " + name(session, key)
-                                    + " do not verify under `public_key`, nor under"
-                                    + " any public key that the token shows: correct `public_key`, `label` or `id`"
-                            : "the token shows no public key for the key " + name(session, key)
-                                    + ": write it into `public_key`, as " + 2 * type.publicKeyBytes()
-                                    + " hexadecimal digits");
+                            ? "signatures from key " + name(session, key) + " do not verify with `public_key` or"
+                                    + " with any public key on the token: correct `public_key`, `label` or `id`"
+                            : "the token has no public key for key " + name(session, key) + ": set `public_key` ("
+                                    + 2 * type.publicKeyBytes() + " hexadecimal digits)");
         }
 
         /** Asks before the key signs: not every module survives a mechanism that does not fit the key. */
@@ -221,9 +219,8 @@ public final class Pkcs11Device implements KeyDevice {
                 return;
             }
             if (curve.isPresent() && curve.get() != Curve.of(type)) {
-                throw new KeyUnusableException(noSignature(session, key, type) + "it is on the curve "
-                        + curve.get().label + ", and `algorithm` is \"" + type + "\"; "
-                        + curve.get().advice());
+                throw new KeyUnusableException(noSignature(session, key, type) + "it uses the curve "
+                        + curve.get().label + ", but `algorithm` is \"" + type + "\"; " + curve.get().advice());
             }
         }
 
@@ -250,7 +247,7 @@ public final class Pkcs11Device implements KeyDevice {
         }
 
         private static String noSignature(Pkcs11Session session, long key, KeyType type) throws CryptokiException {
-            return "the key " + name(session, key) + " gives no " + Curve.of(type).label + " signature: ";
+            return "the key " + name(session, key) + " cannot create " + Curve.of(type).label + " signatures: ";
         }
 
         private static long privateKey(Pkcs11Session session, Pkcs11Settings settings)
@@ -265,8 +262,8 @@ public final class Pkcs11Device implements KeyDevice {
                 return found.get(0);
             }
             if (found.size() > 1) {
-                throw new KeyUnusableException("several keys fit, " + names(session, found)
-                        + ": give both `label` and `id`, or delete what is not needed");
+                throw new KeyUnusableException("several keys match, " + names(session, found)
+                        + ": set both `label` and `id`, or delete the keys that you do not need");
             }
             List<Long> others = session.find(List.of(Attribute.ofClass(Attribute.PRIVATE_KEY)));
             throw new KeyUnusableException(
@@ -345,9 +342,9 @@ public final class Pkcs11Device implements KeyDevice {
         /** What to do if a key has this curve, and another one is configured. */
         String advice() {
             return switch (this) {
-                case ED25519 -> "remove `algorithm`, or name another key";
+                case ED25519 -> "remove `algorithm`, or choose a different key";
                 case SECP256K1 -> DeviceEcdsa.SET_ALGORITHM;
-                case P256, P384, P521 -> "no validator key has that curve: name another key";
+                case P256, P384, P521 -> "validator keys do not use that curve: choose a different key";
             };
         }
     }

@@ -49,8 +49,8 @@ final class Pkcs11Module {
                     library.toRealPath(), file -> new Pkcs11Module(() -> NativeCryptoki.load(file)));
         } catch (IOException e) {
             throw new KeyUnusableException(
-                    "the PKCS#11 module " + library + " does not exist or cannot be read: install the library of the"
-                            + " device's maker, or correct `module`",
+                    "the PKCS#11 module " + library
+                            + " does not exist or cannot be read: install the vendor's library, or correct `module`",
                     e);
         }
     }
@@ -130,13 +130,14 @@ final class Pkcs11Module {
             }
             if (fitting.size() > 1) {
                 throw new KeyUnusableException("several tokens have this label, " + names(fitting)
-                        + ": give the right one a label of its own, or unplug the others");
+                        + ": give the correct token a unique label, or unplug the others");
             }
             String there = names(present.stream().filter(Token::isInitialized).toList());
             throw new KeyUnusableException(
                     there.isEmpty()
-                            ? "no token is there: plug it in, and see whether the module finds its configuration, and whether the unit"
-                                    + " of the service lets it use the device (docs/keys.md)"
+                            ? "no token was found: plug it in, then check that the module can find its"
+                                    + " configuration and that the systemd unit allows access to the device (see"
+                                    + " docs/operate/keys/pkcs11.md)"
                             : "there is no such token, only " + there + ": correct `token`, or plug it in");
         }
 
@@ -211,7 +212,7 @@ final class Pkcs11Module {
                 throws KeyUnusableException, CryptokiException {
             if (Files.notExists(pinFile)) {
                 throw new KeyUnusableException(
-                        pinFile + " does not exist: write the PIN into it, with mode 600, or correct `pin_file`");
+                        pinFile + " does not exist: save the PIN in that file (mode 0600), or correct `pin_file`");
             }
             Pin pin;
             Passphrase secret;
@@ -231,9 +232,9 @@ final class Pkcs11Module {
                     throw new KeyUnusableException(ReturnValue.PIN_LOCKED.meaning());
                 }
                 if (token.hasOneTryLeft()) {
-                    throw new KeyUnusableException("one more wrong PIN would lock it, so the one in " + pinFile
-                            + " is not tried: log in by hand with the right PIN, which gives the token its tries back"
-                            + " (pkcs11-tool --module MODULE --token-label TOKEN --login --list-objects)");
+                    throw new KeyUnusableException("one more wrong PIN would lock the token, so the PIN in "
+                            + pinFile + " was not tried: log in manually with the correct PIN to reset the retry"
+                            + " counter (pkcs11-tool --module MODULE --token-label TOKEN --login --list-objects)");
                 }
                 login(functions, session, token, pin, secret, notes);
             }
@@ -259,7 +260,7 @@ final class Pkcs11Module {
                     throw e;
                 }
                 String reason = e.getMessage() + triesLeft(functions, token) + ". Correct " + pin.file()
-                        + blanks(digits) + "; no PIN is tried again until that file has changed";
+                        + blanks(digits) + "; raftkms will not try again until that file changes";
                 refused.put(pin, reason);
                 notes.write(pin.subject(), pin.time() + reason);
                 throw new KeyUnusableException(reason, e);

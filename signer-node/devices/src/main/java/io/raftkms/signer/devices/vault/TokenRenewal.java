@@ -114,7 +114,7 @@ final class TokenRenewal {
             if (exchanged.known()) {
                 return exchanged;
             }
-            throw new KeyUnusableException("the server does not know the new token in the file");
+            throw new KeyUnusableException("the server does not recognize the new token in the file");
         }
         return old.renewable() ? renew(old) : old.after(false, old.leftAt(nanoTime.getAsLong()), nanoTime.getAsLong());
     }
@@ -144,8 +144,8 @@ final class TokenRenewal {
             throw server.refused("auth/token/lookup-self", answer);
         }
         if (answer.data().path("num_uses").asLong() > 0) {
-            throw new KeyUnusableException("the token for " + server + " in " + file
-                    + " ends after a number of uses: make one without a use limit");
+            throw new KeyUnusableException(
+                    "the token for " + server + " in " + file + " has a use limit: create a token without a use limit");
         }
         return VaultToken.parse(text, answer.data(), nanoTime.getAsLong());
     }
@@ -184,7 +184,7 @@ final class TokenRenewal {
                 // Java would refuse it as a header, and show it in the message.
                 if (one <= ' ' || one > '~') {
                     throw new KeyUnusableException("the token for " + server + " in " + file
-                            + " has a space or another character that no token has");
+                            + " contains a space or another invalid character");
                 }
             }
             return new String(bytes, StandardCharsets.US_ASCII);
@@ -197,8 +197,8 @@ final class TokenRenewal {
         long now = nanoTime.getAsLong();
         if (token.isLost(now)) {
             LOG.warn(
-                    "the token for {} in {} ends at {} and cannot be renewed: write a new one to the file before."
-                            + " No restart is needed",
+                    "the token for {} in {} expires at {} and cannot be renewed: write a new token to the file"
+                            + " before then. No restart is needed",
                     server,
                     file,
                     Instant.now().plus(token.leftAt(now)).truncatedTo(ChronoUnit.SECONDS));

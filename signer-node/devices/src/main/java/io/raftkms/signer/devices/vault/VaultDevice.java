@@ -67,7 +67,7 @@ public final class VaultDevice implements KeyDevice {
         ConsensusPublicKey publicKey = key.publicKey(answer.data());
         if (!found.known()) {
             LOG.warn(
-                    "nobody will renew the token for {} in {}, or say when it ends: its policy lacks {} and {}",
+                    "cannot renew the token for {} in {} or check when it expires: its policy lacks {} and {}",
                     server,
                     settings.tokenFile(),
                     VaultServer.policy("auth/token/lookup-self", "read"),
@@ -116,7 +116,8 @@ public final class VaultDevice implements KeyDevice {
                         + ": raftkms supports only keys with type=ed25519 in Vault");
             }
             if (key.path("derived").asBoolean()) {
-                throw wrong("is derived, so it has another public key for each context: create one with derived=false");
+                throw wrong("is derived, so it has a different public key for each context: create a key with"
+                        + " derived=false");
             }
             if (key.path("soft_deleted").asBoolean()) {
                 throw wrong("is deleted, but can be restored");
@@ -128,7 +129,8 @@ public final class VaultDevice implements KeyDevice {
             int lowest = key.path("min_encryption_version").asInt();
             if (version < lowest) {
                 throw wrong(
-                        "signs only with version " + lowest + " and later: set min_encryption_version to " + version);
+                        "cannot sign, because Vault allows only version " + lowest
+                                + " and later: set min_encryption_version to " + version);
             }
             try {
                 byte[] bytes =
@@ -142,7 +144,7 @@ public final class VaultDevice implements KeyDevice {
         private KeyUnusableException missing(JsonNode key) {
             int lowest = key.path("min_decryption_version").asInt();
             return version < lowest
-                    ? wrong("is archived: set min_decryption_version, which is " + lowest + ", to " + version)
+                    ? wrong("is archived: lower min_decryption_version from " + lowest + " to " + version)
                     : wrong("does not exist: the latest is version "
                             + key.path("latest_version").asInt() + ". Correct key_version in [[providers.vault]]");
         }
@@ -152,12 +154,13 @@ public final class VaultDevice implements KeyDevice {
             String text = answer.path("signature").asText();
             String prefix = "vault:v" + version + ":";
             if (!text.startsWith(prefix)) {
-                throw wrong("did not sign, but something else did: the answer is " + PrintableText.quote(text));
+                throw wrong("was requested, but the response is not a signature from that version: "
+                        + PrintableText.quote(text));
             }
             try {
                 return ByteString.copyFrom(Base64.getDecoder().decode(text.substring(prefix.length())));
             } catch (IllegalArgumentException e) {
-                throw wrong("gave a signature that is not base64");
+                throw wrong("returned a signature that is not base64");
             }
         }
 

@@ -157,26 +157,27 @@ final class VaultServer {
             }
             return VaultAnswer.parse(whole.statusCode(), whole.body(), caller.token());
         } catch (TimeoutException e) {
-            throw new KeyUnusableException(this + " does not answer in time: look at its load and at the network", e);
+            throw new KeyUnusableException(this + " did not answer in time: check its load and the network", e);
         } catch (ExecutionException e) {
             throw unreachable(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new KeyUnusableException("a call of " + this + " was interrupted", e);
+            throw new KeyUnusableException("a call to " + this + " was interrupted", e);
         }
     }
 
     private KeyUnusableException unreachable(Throwable failure) {
         String host = settings.address().getHost();
         if (has(failure, UnresolvedAddressException.class)) {
-            return new KeyUnusableException(this + ": this machine finds no address for the name " + host, failure);
+            return new KeyUnusableException(this + ": cannot resolve the host name " + host, failure);
         }
         if (has(failure, SSLException.class)) {
             return new KeyUnusableException(noTls(rootOf(failure)), failure);
         }
         return new KeyUnusableException(
-                this + " cannot be reached (" + text(failure) + "): is it running, and is address in"
-                        + " [[providers.vault]] right?" + (failure instanceof ConnectException ? "" : perhapsRefused()),
+                this + " cannot be reached (" + text(failure)
+                        + "): check that it is running and that address in [[providers.vault]] is correct."
+                        + (failure instanceof ConnectException ? "" : perhapsRefused()),
                 failure);
     }
 
@@ -186,12 +187,12 @@ final class VaultServer {
                     .map(file -> "it must name " + settings.address().getHost()
                             + ", be valid now and be issued by the CA in " + file)
                     .orElse("set ca in [[providers.vault]] to the certificate of the CA that issued it");
-            return this + " shows a certificate that is not trusted (" + text(root) + "): " + remedy;
+            return this + " presented a certificate that is not trusted (" + text(root) + "): " + remedy;
         }
         if (REFUSED.matcher(text(root)).find()) {
-            return this + " refuses the TLS handshake (" + text(root) + "): " + ownCertificate();
+            return this + " refused the TLS handshake (" + text(root) + "): " + ownCertificate();
         }
-        return this + " cannot be reached with TLS (" + text(root) + "): does it speak https on this port?"
+        return this + " cannot be reached with TLS (" + text(root) + "): check that it serves https on this port."
                 + perhapsRefused();
     }
 
@@ -199,14 +200,14 @@ final class VaultServer {
     private String perhapsRefused() {
         return accepted || settings.address().getScheme().equals("http")
                 ? ""
-                : " Perhaps it refuses this member: " + ownCertificate();
+                : " It may have rejected this member: " + ownCertificate();
     }
 
     private String ownCertificate() {
         return settings.client()
-                .map(client -> "client_cert " + client.certificate() + " in [[providers.vault]] must be valid now, be"
-                        + " issued by a CA that the server trusts, and fit client_key")
-                .orElse("if it wants a client certificate, set client_cert and client_key in [[providers.vault]]");
+                .map(client -> "client_cert " + client.certificate() + " in [[providers.vault]] must be valid now,"
+                        + " be issued by a CA that the server trusts, and match client_key")
+                .orElse("if it requires a client certificate, set client_cert and client_key in [[providers.vault]]");
     }
 
     private static boolean has(Throwable failure, Class<? extends Throwable> type) {
@@ -247,7 +248,7 @@ final class VaultServer {
     KeyUnusableException refusedToRead(VaultAnswer answer, boolean tokenValid) {
         if (answer.status() == FORBIDDEN && !tokenValid) {
             return new KeyUnusableException(this + " does not accept the token in " + settings.tokenFile()
-                    + ": it has expired or was revoked. Write a new one to the file, with a policy that has "
+                    + ": it has expired or was revoked. Write a new token to the file, with a policy that has "
                     + policies());
         }
         if (answer.status() == FORBIDDEN) {
@@ -274,13 +275,13 @@ final class VaultServer {
     /** Any call was refused for a reason that does not lie in the call. */
     KeyUnusableException refused(String path, VaultAnswer answer) {
         if (answer.status() >= REDIRECTS && answer.status() < ERRORS) {
-            return new KeyUnusableException(this + " refers to another server, as a standby does, and the token is not"
-                    + " sent there: set address in [[providers.vault]] to the active server");
+            return new KeyUnusableException(this + " redirects to another server, so it is probably a standby."
+                    + " raftkms does not follow redirects: set address in [[providers.vault]] to the active server");
         }
         if (answer.status() == NOT_YET) {
             return new KeyUnusableException(
-                    this + " is a standby that lags behind the active server: if this stays, set"
-                            + " address in [[providers.vault]] to the active server");
+                    this + " is a standby that lags behind the active server: if this persists, set address in"
+                            + " [[providers.vault]] to the active server");
         }
         if (answer.reason().contains("active cluster node not found")) {
             return new KeyUnusableException(this + " is a standby and finds no active server: unseal or start one");
@@ -292,11 +293,11 @@ final class VaultServer {
         try {
             VaultAnswer seal = get("sys/seal-status", Caller.NOBODY, LIMIT);
             if (seal.isOk() && !seal.body().path("initialized").asBoolean(true)) {
-                return new KeyUnusableException(this + " is not initialised: run its command operator init");
+                return new KeyUnusableException(this + " is not initialized: initialize it with `operator init`");
             }
             if (seal.isOk() && seal.body().path("sealed").asBoolean()) {
                 return new KeyUnusableException(
-                        this + " is sealed, as after a restart: run its command operator unseal");
+                        this + " is sealed, for example after a restart: unseal it with `operator unseal`");
             }
         } catch (KeyUnusableException e) {
             // The first answer has to do.
@@ -310,8 +311,8 @@ final class VaultServer {
     }
 
     private KeyUnusableException forbidden(String what) {
-        return new KeyUnusableException("the token in " + settings.tokenFile() + " may not " + what + " the key "
-                + settings.key() + " on " + this + ". Its policy needs " + policies());
+        return new KeyUnusableException("the token in " + settings.tokenFile() + " is not permitted to " + what
+                + " the key " + settings.key() + " on " + this + ". Its policy needs " + policies());
     }
 
     private String policies() {

@@ -53,7 +53,7 @@ record VaultTrust(List<X509Certificate> authorities, List<X509Certificate> chain
         try {
             return ClientTls.context(authorities, identity());
         } catch (GeneralSecurityException | IOException e) {
-            throw new KeyUnusableException("this Java cannot use the certificates of [[providers.vault]]", e);
+            throw new KeyUnusableException("this Java runtime cannot use the certificates of [[providers.vault]]", e);
         }
     }
 
@@ -73,7 +73,7 @@ record VaultTrust(List<X509Certificate> authorities, List<X509Certificate> chain
         try {
             return PemFiles.certificates(file, pem);
         } catch (MemberFaultException e) {
-            throw new KeyUnusableException(problem(setting, file) + "has no certificate in PEM", e);
+            throw new KeyUnusableException(problem(setting, file) + "contains no PEM certificate", e);
         }
     }
 
@@ -95,7 +95,7 @@ record VaultTrust(List<X509Certificate> authorities, List<X509Certificate> chain
         try (InputStream in = Files.newInputStream(file)) {
             byte[] pem = in.readNBytes(MAX_BYTES + 1);
             if (pem.length > MAX_BYTES) {
-                throw new KeyUnusableException(problem(setting, file) + "has more than " + MAX_BYTES + " bytes");
+                throw new KeyUnusableException(problem(setting, file) + "is larger than " + MAX_BYTES + " bytes");
             }
             return pem;
         } catch (IOException e) {

@@ -73,7 +73,7 @@ final class Session implements AutoCloseable {
         if (!channel.isOfDevice(Arrays.copyOfRange(answer, cryptogram, answer.length))) {
             end(connector, channel);
             throw new WrongPasswordException("the YubiHSM 2 at " + connector
-                    + " has another password for authentication key " + id + ": correct the password, or key of auth");
+                    + " rejected the password for authentication key " + id + ": correct the password or auth.key");
         }
         Message accepted = connector.exchange(channel.authenticated(AUTHENTICATE_SESSION, channel.hostCryptogram()));
         if (accepted.code() != AUTHENTICATE_SESSION + Message.ANSWER) {
@@ -100,15 +100,15 @@ final class Session implements AutoCloseable {
         String device = "the YubiHSM 2 at " + connector;
         return switch (error) {
             case OBJECT_NOT_FOUND ->
-                device + " has no authentication key " + id + ": correct key of auth, or create it";
+                device + " has no authentication key " + id + ": correct auth.key, or create that key";
             case SESSIONS_FULL ->
-                device + " has no free session: all 16 are taken; stop other programs that use it, and wait 30 s";
+                device + " has no free session: all 16 are in use; stop other programs that use it, and wait 30 s";
             default -> device + " did not open a session: " + error;
         };
     }
 
     private static String senseless(Connector connector) {
-        return "the answer from " + connector + " is not that of the YubiHSM 2 in this session";
+        return "the response from " + connector + " did not come from this session's YubiHSM 2";
     }
 
     /** See {@link Connector#setTimeLimit}. */
@@ -126,14 +126,14 @@ final class Session implements AutoCloseable {
         Message outer = connector.exchange(channel.encrypted(SESSION_MESSAGE, new Message(code, data)));
         if (outer.error().isPresent()) {
             ended = true;
-            throw new KeyUnusableException("the YubiHSM 2 at " + connector + " ended the session: "
-                    + outer.error().get() + "; if this lasts, see which programs use it");
+            throw new KeyUnusableException("the YubiHSM 2 at " + connector + " closed the session: "
+                    + outer.error().get() + "; if this persists, check which other programs use it");
         }
         Optional<Message> answer =
                 outer.code() == SESSION_MESSAGE + Message.ANSWER ? channel.decrypted(outer) : Optional.empty();
         if (answer.isEmpty()) {
-            throw new KeyUnusableException(senseless(connector) + ": something between this host and the device changes"
-                    + " messages, or two devices share the connector");
+            throw new KeyUnusableException(senseless(connector) + ": something between this host and the device is"
+                    + " altering messages, or two devices share the connector");
         }
         if (answer.get().error().isPresent()) {
             throw new RefusedException(answer.get().error().get());
@@ -209,21 +209,21 @@ final class Session implements AutoCloseable {
             }
             return Message.parse(response.body())
                     .orElseThrow(() -> new KeyUnusableException(
-                            "the answer from " + address + " is not that of a YubiHSM 2: correct addr of the adapter"));
+                            "the response from " + address + " is not from a YubiHSM 2: correct adapter.addr"));
         }
 
         private String refusal(int status) {
             if (status == FAILED) {
                 return isWithoutDevice()
-                        ? "the yubihsm-connector at " + address
-                                + " has no device: plug the YubiHSM 2 in again; if it is in, restart the connector"
-                        : "the yubihsm-connector at " + address + " could not ask its device; if this lasts, unplug the"
-                                + " YubiHSM 2, plug it in again, and restart the connector";
+                        ? "the yubihsm-connector at " + address + " has no device: plug the YubiHSM 2 in again; if"
+                                + " it is already plugged in, restart the connector"
+                        : "the yubihsm-connector at " + address + " could not reach its device; if this persists,"
+                                + " unplug the YubiHSM 2, plug it in again, and restart the connector";
             }
             return status == FORBIDDEN
                     ? "the yubihsm-connector at " + address + " refuses this host name: add it to its allow list"
-                    : "the server at " + address + " answers with HTTP " + status
-                            + " and is no yubihsm-connector: correct addr of the adapter";
+                    : "the server at " + address + " returned HTTP " + status
+                            + " and is not a yubihsm-connector: correct adapter.addr";
         }
 
         /** The connector says this only on its status page. */
@@ -243,25 +243,24 @@ final class Session implements AutoCloseable {
                 return BoundedCall.send(http, request, MAX_ANSWER, left);
             } catch (TimeoutException e) {
                 throw new KeyUnusableException(
-                        "the YubiHSM 2 at " + address
-                                + " does not answer in time: another program keeps it busy, or it hangs; then unplug it, plug it in again, and"
-                                + " restart the connector",
+                        "the YubiHSM 2 at " + address + " did not answer in time: it is busy with another program,"
+                                + " or it hangs. If it hangs, unplug it, plug it in again, and restart the"
+                                + " connector",
                         e);
             } catch (ExecutionException e) {
                 throw new KeyUnusableException(reason(e.getCause()), e);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new KeyUnusableException("asking the YubiHSM 2 at " + address + " was interrupted", e);
+                throw new KeyUnusableException("a call to the YubiHSM 2 at " + address + " was interrupted", e);
             }
         }
 
         private String reason(Throwable failure) {
             if (failure instanceof ConnectException) {
-                return "no yubihsm-connector answers at " + address
-                        + ": start it there, or correct addr of the adapter";
+                return "no yubihsm-connector answers at " + address + ": start the connector, or correct adapter.addr";
             }
             return "the connection to the yubihsm-connector at " + address + " failed (" + PlainCause.of(failure)
-                    + "): see whether it is running";
+                    + "): check that it is running";
         }
 
         @Override
@@ -307,20 +306,20 @@ final class Session implements AutoCloseable {
 
     /** Why a YubiHSM 2 refuses a command. */
     enum DeviceError {
-        INVALID_COMMAND(0x01, "it does not know the command"),
-        INVALID_DATA(0x02, "it cannot use the data of the command"),
-        INVALID_SESSION(0x03, "it has forgotten the session"),
+        INVALID_COMMAND(0x01, "the command is unknown"),
+        INVALID_DATA(0x02, "the command contains invalid data"),
+        INVALID_SESSION(0x03, "the session is no longer valid"),
         AUTHENTICATION_FAILED(0x04, "it did not accept the password"),
-        SESSIONS_FULL(0x05, "all its 16 sessions are taken"),
+        SESSIONS_FULL(0x05, "all 16 sessions are in use"),
         SESSION_FAILED(0x06, "it could not open a session"),
         STORAGE_FAILED(0x07, "its storage is full or broken"),
-        WRONG_LENGTH(0x08, "the command has a wrong length"),
+        WRONG_LENGTH(0x08, "the command has the wrong length"),
         INSUFFICIENT_PERMISSIONS(0x09, "a capability is missing"),
         LOG_FULL(0x0a, "its audit log is full"),
         OBJECT_NOT_FOUND(0x0b, "there is no such object"),
         INVALID_ID(0x0c, "the id cannot be used"),
-        OBJECT_EXISTS(0x11, "the id is taken"),
-        UNKNOWN(-1, "it gives no known reason");
+        OBJECT_EXISTS(0x11, "the id is already in use"),
+        UNKNOWN(-1, "unknown error");
 
         private final int code;
         private final String text;

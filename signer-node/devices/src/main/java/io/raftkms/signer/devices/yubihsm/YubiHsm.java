@@ -88,7 +88,7 @@ public final class YubiHsm implements AutoCloseable {
         connector.setTimeLimit(limit);
         Message answer = connector.exchange(new Message(DEVICE_INFO, new byte[0]));
         if (answer.code() != DEVICE_INFO + Message.ANSWER) {
-            throw new KeyUnusableException("the YubiHSM 2 at " + address + " says nothing about itself: "
+            throw new KeyUnusableException("the YubiHSM 2 at " + address + " returned no device information: "
                     + answer.error().orElse(DeviceError.UNKNOWN));
         }
         return info(answer.data(), "the YubiHSM 2 at " + address);
@@ -100,12 +100,12 @@ public final class YubiHsm implements AutoCloseable {
     }
 
     public YubiHsmDescription info() throws KeyUnusableException {
-        return info(send(DEVICE_INFO, new byte[0], "does not say its serial number"), session.toString());
+        return info(send(DEVICE_INFO, new byte[0], "did not return its serial number"), session.toString());
     }
 
     private static YubiHsmDescription info(byte[] answer, String device) throws KeyUnusableException {
         if (answer.length < 7) {
-            throw new KeyUnusableException(device + " gives no complete information about itself");
+            throw new KeyUnusableException(device + " returned incomplete device information");
         }
         return YubiHsmDescription.parse(ByteBuffer.wrap(answer));
     }
@@ -115,12 +115,12 @@ public final class YubiHsm implements AutoCloseable {
         try {
             answer = session.send(GET_PUBLIC_KEY, id(key));
         } catch (RefusedException e) {
-            throw refused(e, key, "does not give the public key of key " + key);
+            throw refused(e, key, "did not return the public key of key " + key);
         }
         if (answer.length != 1 + KeyType.ED25519.publicKeyBytes() || answer[0] != ED25519) {
-            throw new KeyUnusableException("key " + key + " of " + session
-                    + " is no Ed25519 key, and this provider supports no other type: correct key, or make one"
-                    + " with `raftkms yubihsm keys generate`");
+            throw new KeyUnusableException("key " + key + " in " + session + " is not an Ed25519 key, the only"
+                    + " type that this provider supports: correct the key id, or create a key with `raftkms"
+                    + " yubihsm keys generate`");
         }
         return new ConsensusPublicKey(KeyType.ED25519, ByteString.copyFrom(answer, 1, answer.length - 1));
     }
@@ -133,7 +133,7 @@ public final class YubiHsm implements AutoCloseable {
         try {
             return ByteString.copyFrom(session.send(SIGN_EDDSA, data));
         } catch (RefusedException e) {
-            throw refused(e, key, "does not sign with key " + key);
+            throw refused(e, key, "failed to sign with key " + key);
         }
     }
 
@@ -155,7 +155,8 @@ public final class YubiHsm implements AutoCloseable {
             case OBJECT_NOT_FOUND ->
                 new KeyUnusableException(
                         session + " has no key " + key + " that authentication key " + authKey
-                                + " can see: correct key, or import it with `raftkms yubihsm keys import`",
+                                + " can see: correct the key id, or import the key with `raftkms yubihsm keys"
+                                + " import`",
                         e);
             case INSUFFICIENT_PERMISSIONS ->
                 new KeyUnusableException(
@@ -168,8 +169,8 @@ public final class YubiHsm implements AutoCloseable {
 
     private String reason(RefusedException e) {
         return switch (e.error()) {
-            case LOG_FULL -> "its audit log is full, and it is set to refuse commands until somebody has read the log";
-            case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the capability for it";
+            case LOG_FULL -> "its audit log is full, and it is configured to refuse commands until the log is read";
+            case INSUFFICIENT_PERMISSIONS -> "authentication key " + authKey + " lacks the required capability";
             default -> e.error().toString();
         };
     }
@@ -188,7 +189,7 @@ public final class YubiHsm implements AutoCloseable {
 
     /** The ids of all objects of a type that this session can see, in order. */
     public List<Integer> ids(YubiHsmObjectType type) throws KeyUnusableException {
-        ByteBuffer answer = ByteBuffer.wrap(store(LIST_OBJECTS, new byte[0], "does not list its objects"));
+        ByteBuffer answer = ByteBuffer.wrap(store(LIST_OBJECTS, new byte[0], "failed to list its objects"));
         List<Integer> ids = new ArrayList<>();
         while (answer.remaining() >= 4) {
             int id = Short.toUnsignedInt(answer.getShort());
@@ -202,10 +203,10 @@ public final class YubiHsm implements AutoCloseable {
 
     public KeyInfo describe(int key) throws KeyUnusableException {
         byte[] object = object(key, YubiHsmObjectType.ASYMMETRIC_KEY);
-        ByteBuffer answer = ByteBuffer.wrap(store(GET_OBJECT_INFO, object, "does not describe key " + key));
+        ByteBuffer answer = ByteBuffer.wrap(store(GET_OBJECT_INFO, object, "failed to describe key " + key));
         int label = 18;
         if (answer.remaining() < label + LABEL) {
-            throw new KeyUnusableException(session + " does not describe key " + key + " completely");
+            throw new KeyUnusableException(session + " returned an incomplete description of key " + key);
         }
         byte[] text = Arrays.copyOfRange(answer.array(), label, label + LABEL);
         return new KeyInfo(
@@ -218,13 +219,13 @@ public final class YubiHsm implements AutoCloseable {
     public void generate(int key, String label, boolean exportable) throws KeyUnusableException {
         byte[] data = described(key, label, FIRST_DOMAIN, signing(exportable), ED25519, 0)
                 .array();
-        store(GENERATE_ASYMMETRIC_KEY, data, "does not make key " + key);
+        store(GENERATE_ASYMMETRIC_KEY, data, "failed to generate key " + key);
     }
 
     public void put(int key, String label, boolean exportable, SecretSeed seed) throws KeyUnusableException {
         byte[] secret = seed.copy();
         ByteBuffer data = described(key, label, FIRST_DOMAIN, signing(exportable), ED25519, secret.length);
-        sendSecret(PUT_ASYMMETRIC_KEY, data, secret, "does not store key " + key);
+        sendSecret(PUT_ASYMMETRIC_KEY, data, secret, "failed to store key " + key);
     }
 
     private static long signing(boolean exportable) {
@@ -238,7 +239,7 @@ public final class YubiHsm implements AutoCloseable {
                 .put(object(key, YubiHsmObjectType.ASYMMETRIC_KEY), 2, 1)
                 .putShort((short) key)
                 .array();
-        return store(EXPORT_WRAPPED, data, "does not export key " + key + " under wrap key " + wrapKey);
+        return store(EXPORT_WRAPPED, data, "failed to export key " + key + " under wrap key " + wrapKey);
     }
 
     /**
@@ -251,9 +252,9 @@ public final class YubiHsm implements AutoCloseable {
                 .putShort((short) wrapKey)
                 .put(backup)
                 .array();
-        byte[] answer = store(IMPORT_WRAPPED, data, "does not import the backup under wrap key " + wrapKey);
+        byte[] answer = store(IMPORT_WRAPPED, data, "failed to import the backup under wrap key " + wrapKey);
         if (answer.length != 3 || answer[0] != YubiHsmObjectType.ASYMMETRIC_KEY.code) {
-            throw new KeyUnusableException("the backup that " + session + " imported is no asymmetric key");
+            throw new KeyUnusableException("the backup that " + session + " imported is not an asymmetric key");
         }
         return Short.toUnsignedInt(ByteBuffer.wrap(answer).getShort(1));
     }
@@ -276,7 +277,7 @@ public final class YubiHsm implements AutoCloseable {
             ByteBuffer data = described(
                             id, label, domains, capabilities, AES_AUTHENTICATION, Long.BYTES + secret.length)
                     .putLong(delegated);
-            sendSecret(PUT_AUTHENTICATION_KEY, data, secret, "does not store authentication key " + id);
+            sendSecret(PUT_AUTHENTICATION_KEY, data, secret, "failed to store authentication key " + id);
         }
     }
 
@@ -289,14 +290,14 @@ public final class YubiHsm implements AutoCloseable {
         ByteBuffer data = described(
                         id, "backup", ALL_DOMAINS, MAY_EXPORT | MAY_IMPORT, AES256_CCM_WRAP, Long.BYTES + secret.length)
                 .putLong(ALL);
-        sendSecret(PUT_WRAP_KEY, data, secret, "does not store wrap key " + id);
+        sendSecret(PUT_WRAP_KEY, data, secret, "failed to store wrap key " + id);
     }
 
     public void removeAuthenticationKey(int id) throws KeyUnusableException {
         store(
                 DELETE_OBJECT,
                 object(id, YubiHsmObjectType.AUTHENTICATION_KEY),
-                "does not remove authentication key " + id);
+                "failed to remove authentication key " + id);
     }
 
     private static byte[] object(int id, YubiHsmObjectType type) {

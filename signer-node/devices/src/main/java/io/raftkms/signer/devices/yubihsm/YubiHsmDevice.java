@@ -87,7 +87,7 @@ public final class YubiHsmDevice implements KeyDevice {
         if (settings.serial().isPresent() && Long.parseLong(settings.serial().get()) != Long.parseLong(info.serial())) {
             throw new KeyUnusableException("the YubiHSM 2 at " + settings.connector() + " has serial number "
                     + info.serial() + ", not " + settings.serial().get()
-                    + ": plug in the right one, or correct serial_number");
+                    + ": plug in the correct device, or correct serial_number");
         }
     }
 
@@ -97,7 +97,7 @@ public final class YubiHsmDevice implements KeyDevice {
                 () -> new KeyUnusableException("there is no session with the YubiHSM 2 at " + settings.connector()));
         if (bytes.size() > largestMessage) {
             throw new KeyUnusableException("the YubiHSM 2 at " + settings.connector() + " signs at most "
-                    + largestMessage + " bytes, and there are " + bytes.size()
+                    + largestMessage + " bytes, but the message has " + bytes.size()
                     + ": the chain's vote extensions are too large for it");
         }
         open.setTimeLimit(SIGNING);

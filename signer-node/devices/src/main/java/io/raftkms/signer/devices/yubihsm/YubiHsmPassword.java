@@ -22,6 +22,6 @@ public final class YubiHsmPassword {
                 .inline()
                 .flatMap(text -> Passphrase.ofTyped(text.toCharArray()))
                 .orElseThrow(() -> new KeyUnusableException(
-                        "the password of auth in [[providers.yubihsm]] is empty: name a file in password_file"));
+                        "the auth password in [[providers.yubihsm]] is empty: set password_file"));
     }
 }

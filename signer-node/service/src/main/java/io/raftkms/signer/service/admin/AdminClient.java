@@ -93,7 +93,7 @@ public final class AdminClient implements AutoCloseable {
             throw read(path, reply, FailureReport.class).toException();
         }
         if (reply.status() == NOT_FOUND) {
-            throw new CommandException(MessageCode.MEMBER_TOO_OLD, "the member does not know " + path);
+            throw new CommandException(MessageCode.MEMBER_TOO_OLD, "the member does not support " + path);
         }
         throw new CommandException(
                 MessageCode.UNEXPECTED,
@@ -105,7 +105,7 @@ public final class AdminClient implements AutoCloseable {
             return AdminJson.read(reply.body().getBytes(), type);
         } catch (IllegalArgumentException e) {
             throw new CommandException(
-                    MessageCode.UNEXPECTED, "the member's answer to " + path + " is " + e.getMessage(), e);
+                    MessageCode.UNEXPECTED, "cannot read the member's answer to " + path + ": " + e.getMessage(), e);
         }
     }
 
@@ -114,7 +114,7 @@ public final class AdminClient implements AutoCloseable {
             AdminServer.requireListener(socket);
         } catch (IOException e) {
             throw new CommandException(
-                    MessageCode.MEMBER_NOT_RUNNING, "nobody listens on " + socket + ": " + e.getMessage(), e);
+                    MessageCode.MEMBER_NOT_RUNNING, "no process is listening on " + socket + ": " + e.getMessage(), e);
         }
     }
 
@@ -123,7 +123,7 @@ public final class AdminClient implements AutoCloseable {
             return future.toCompletionStage().toCompletableFuture().get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new CommandException(
-                    MessageCode.OUTCOME_UNKNOWN, "the member ended the call: " + PlainCause.of(e.getCause()), e);
+                    MessageCode.OUTCOME_UNKNOWN, "the member closed the connection: " + PlainCause.of(e.getCause()), e);
         } catch (TimeoutException e) {
             throw new CommandException(MessageCode.OUTCOME_UNKNOWN, "no answer within " + limit.toSeconds() + " s", e);
         } catch (InterruptedException e) {
@@ -179,7 +179,7 @@ public final class AdminClient implements AutoCloseable {
             request = made;
             if (givenUp) {
                 made.reset();
-                return Future.failedFuture(new IOException("given up before it was sent"));
+                return Future.failedFuture(new IOException("the request was canceled before it was sent"));
             }
             return made.send(body);
         }
@@ -192,7 +192,7 @@ public final class AdminClient implements AutoCloseable {
             response.handler(piece -> {
                 if (body.length() + piece.length() <= MAX_ANSWER) {
                     body.appendBuffer(piece);
-                } else if (whole.tryFail(new IOException("the answer has more than " + MAX_ANSWER + " bytes"))) {
+                } else if (whole.tryFail(new IOException("the response is larger than " + MAX_ANSWER + " bytes"))) {
                     request.reset();
                 }
             });

@@ -198,7 +198,7 @@ public final class AdminRoutes {
             Optional<T> request = read(body);
             if (request.isEmpty()) {
                 return CompletableFuture.completedFuture(AdminReply.failed(
-                        AdminReply.BAD_BODY, MessageCode.USAGE, "the body is not the JSON that this route takes"));
+                        AdminReply.BAD_BODY, MessageCode.USAGE, "the request body is not valid JSON for this route"));
             }
             CompletableFuture<?> done;
             try {
@@ -214,7 +214,7 @@ public final class AdminRoutes {
             try {
                 return Optional.ofNullable(AdminJson.read(body, type));
             } catch (IllegalArgumentException notOne) {
-                LOG.debug("admin call {} with a body that cannot be read", path, notOne);
+                LOG.debug("admin call {} has an unreadable body", path, notOne);
                 return Optional.empty();
             }
         }

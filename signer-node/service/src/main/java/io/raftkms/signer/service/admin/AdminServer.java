@@ -112,7 +112,7 @@ public final class AdminServer implements AutoCloseable {
             }
             int free = listenHttp(listen.host(), 0);
             LOG.warn(
-                    "HTTP port {} is taken, so this process uses port {} until its next start; set {} to choose one",
+                    "HTTP port {} is in use, so this process uses port {} until it restarts; set {} to choose a port",
                     listen,
                     free,
                     setting);
@@ -216,7 +216,7 @@ public final class AdminServer implements AutoCloseable {
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("not done within " + seconds + " s", e);
+            throw new IOException("timed out after " + seconds + " s", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);

@@ -36,8 +36,9 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     wanted.id() + " is defined with " + keyOf(before.get()) + ", not with " + keyOf(wanted),
-                    "The key of a chain cannot be changed like this. If the key was rotated, give the new key, or export the file again. To change the key of a chain that"
-                            + " signs, use `raftkms chain rotate`. To replace a wrong key, remove the chain and add it again.");
+                    "This command cannot change a chain's key. If the key was rotated, give the new key, or export"
+                            + " the file again. To change the key of an active chain, use `raftkms chain rotate`."
+                            + " To replace a wrong key, remove the chain and add it again.");
         }
         List<String> kept = before.map(ChainChanges::nodes).orElse(List.of());
         List<String> added =
@@ -82,7 +83,7 @@ public final class ChainChanges {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
                     "the cluster has already switched " + before.id() + " to its new key",
-                    "A finished rotation cannot be cancelled. Repeat any other command in a moment.");
+                    "A completed rotation cannot be canceled. For any other change, try again in a moment.");
         }
         if (wanted.removed() || (wanted.next() != null && !wanted.next().equals(before.next()))) {
             requireNoRotation(before);
@@ -127,7 +128,7 @@ public final class ChainChanges {
     public static CommandException keyInUse(ConsensusPublicKey key, String chainId) {
         return new CommandException(
                 MessageCode.ROTATION_REFUSED,
-                "key " + ConsensusAddress.of(key) + " is or was a key of " + chainId,
+                "key " + ConsensusAddress.of(key) + " is a current or former key of " + chainId,
                 "A rotation needs a new key.");
     }
 

@@ -79,8 +79,8 @@ public final class CommandForwarding implements RouteGroup {
         return AdminReply.failed(
                 AdminReply.CONFLICT,
                 MessageCode.OUTCOME_UNKNOWN,
-                "the leader, " + leader.name() + ", did not answer after the command was passed on to it: "
-                        + cause.getMessage() + "; if this happens again, run the command on its host");
+                "the command was forwarded to the leader, " + leader.name() + ", which did not answer: "
+                        + cause.getMessage() + "; if this happens again, run the command on the leader's host");
     }
 
     private static void answer(RoutingContext context, AdminReply reply) {

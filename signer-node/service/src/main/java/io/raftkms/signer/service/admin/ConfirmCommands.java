@@ -52,9 +52,9 @@ public final class ConfirmCommands implements RouteGroup {
         if (!member.ledger().hasConfirmations()) {
             throw new CommandException(
                     MessageCode.CONFIRMATION_REFUSED,
-                    "this cluster still writes log entries of version "
-                            + member.ledger().version() + ", with which only the validator node can confirm a mark",
-                    "Run `raftkms cluster finalize-upgrade`, then this command again.");
+                    "this cluster still writes log entries of version " + member.ledger().version()
+                            + ", so only the validator node can confirm a mark",
+                    "Run `raftkms cluster finalize-upgrade`, then run this command again.");
         }
         List<String> given = request.rpc() == null ? List.of() : request.rpc();
         return LedgerCommands.usage(() -> confirmations.confirm(
@@ -101,7 +101,7 @@ public final class ConfirmCommands implements RouteGroup {
                     confirmations
                             .progress(key)
                             .orElse(subject + " is " + (state.sealed() ? "sealed" : "paused")
-                                    + ", so another signer may have it"));
+                                    + ", so another signer may be using it"));
         }
         return state;
     }

@@ -112,7 +112,8 @@ public final class ExportCommands implements RouteGroup {
     private static ExportFormat format(ExportRequest request) {
         return ExportFormat.named(String.valueOf(request.format()))
                 .orElseThrow(
-                        () -> new CommandException(MessageCode.USAGE, "--format is one of " + ExportFormat.names()));
+                        () -> new CommandException(MessageCode.USAGE,
+                                "--format must be one of " + ExportFormat.names()));
     }
 
     /** Fails with {@link CommandException}. */
@@ -200,7 +201,7 @@ public final class ExportCommands implements RouteGroup {
                     report(key, format, file, already, file.nodeFile(format, Optional.empty())));
         }
         ByteString bytes = file.signBytes().get();
-        return sign(key, bytes, "the key is sealed now; the same command gives the file later")
+        return sign(key, bytes, "the key is now sealed; run the same command later to get the file")
                 .thenApply(signature -> report(key, format, file, already, proven(key, format, file, signature)));
     }
 
@@ -239,8 +240,8 @@ public final class ExportCommands implements RouteGroup {
                     + " outdated and must not be used");
         }
         if (member.ledger().key(key).flatMap(KeyState::doubt).isPresent()) {
-            notes.add("the chain has not confirmed this mark: if the key has signed above it elsewhere, the next signer"
-                    + " can sign twice");
+            notes.add("the chain has not confirmed this mark: if the key has signed above the mark elsewhere, the"
+                    + " next signer can double-sign");
         }
         String note = notes.isEmpty() ? null : String.join("; ", notes);
         return new ExportReport(
@@ -264,7 +265,7 @@ public final class ExportCommands implements RouteGroup {
             content = bundles.signed(bundle);
         } catch (GeneralSecurityException e) {
             throw new CommandException(
-                    MessageCode.EXPORT_NOT_SIGNED, "this member's TLS key did not sign: " + e.getMessage(), e);
+                    MessageCode.EXPORT_NOT_SIGNED, "cannot sign with this member's TLS key: " + e.getMessage(), e);
         }
         return new ExportReport(
                 key.chainId(),

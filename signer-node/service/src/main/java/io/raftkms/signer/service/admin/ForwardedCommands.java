@@ -71,10 +71,10 @@ public final class ForwardedCommands implements PeerService<ForwardedCommand, Ad
         if (body.length > AdminRoutes.MAX_BODY) {
             return CompletableFuture.completedFuture(AdminReply.refused(TOO_LARGE));
         }
-        LOG.info("command {} came through member {}", command.path(), caller.name());
+        LOG.info("command {} was forwarded by member {}", command.path(), caller.name());
         audit.accept(caller, command.path());
         return command.call(body).thenApply(reply -> {
-            LOG.info("command {} through member {}: status {}", command.path(), caller.name(), reply.status());
+            LOG.info("command {} forwarded by member {}: status {}", command.path(), caller.name(), reply.status());
             return reply.body().length <= MAX_ANSWER ? reply : onlyHere();
         });
     }

@@ -76,7 +76,7 @@ public final class GroupCommands implements RouteGroup {
         return known >= version
                 ? Optional.empty()
                 : Optional.of("log entries have version " + version + ", but " + joiner.id()
-                        + " knows only up to version " + known);
+                        + " supports only versions up to " + known);
     }
 
     /** Fails with {@link CommandException}. */

@@ -58,20 +58,21 @@ public final class GuessCommands implements RouteGroup {
             String made = "the vote at " + guess.at() + " was guessed by member " + guess.member();
             if (guess.run() == run) {
                 throw refused(
-                        made + ", which returns it by itself within seconds unless it has signed it; then restart the"
-                                + " validator node");
+                        made + ", which returns the guess automatically within seconds unless it has signed the"
+                                + " vote; wait, then restart the validator node");
             }
             if (!guess.member().equals(self)) {
-                throw refused(made + ", and only that one can know whether it was signed: run this command there");
+                throw refused(
+                        made + ", and only that member knows whether the vote was signed: run this command there");
             }
             if (!provesUnsigned.test(key, guess)) {
-                throw refused(made + ", which signed it, or has lost the record that would prove the opposite");
+                throw refused(made + ", which either signed the vote or can no longer prove that it did not");
             }
         }
         if (!open.isEmpty() && member.leadership().role() != RaftRole.LEADER) {
             throw refused(
-                    "this member does not lead; run this, then repeat the command: raftkms cluster transfer -c FILE --to "
-                            + member.self().name());
+                    "this member is not the leader; transfer leadership to it, then repeat the command: raftkms"
+                            + " cluster transfer -c FILE --to " + member.self().name());
         }
         Map<Guess, CompletableFuture<Answer>> returned = new LinkedHashMap<>();
         open.forEach(guess -> returned.put(guess, ledger.submit(new Command.Return(key, guess))));

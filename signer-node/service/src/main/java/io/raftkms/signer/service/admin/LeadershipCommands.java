@@ -92,7 +92,8 @@ public final class LeadershipCommands implements RouteGroup {
     public CompletableFuture<DrainReport> drain() {
         if (member.self().isWitness()) {
             throw new CommandException(
-                    MessageCode.DRAIN_REFUSED, "a witness hands leadership on by itself: there is nothing to drain");
+                    MessageCode.DRAIN_REFUSED,
+                            "a witness hands over leadership automatically: there is nothing to drain");
         }
         if (member.group().listeners().contains(member.self())) {
             throw new CommandException(MessageCode.DRAIN_REFUSED, "a listener never leads: there is nothing to drain");

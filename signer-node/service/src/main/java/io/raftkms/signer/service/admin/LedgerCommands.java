@@ -110,12 +110,13 @@ public final class LedgerCommands implements RouteGroup {
     private static Enrolment enrolmentOf(EnrolRequest request) {
         if (request.initialHeight() != null) {
             if (request.height() != null || request.round() != null || request.step() != null) {
-                throw new IllegalArgumentException("a new chain has no floor: give --new-chain or --height, not both");
+                throw new IllegalArgumentException(
+                        "a new chain has no signed height: use either --new-chain or --height, not both");
             }
             return new Enrolment.NewChain(request.initialHeight());
         }
         if (request.height() == null) {
-            throw new IllegalArgumentException("give --new-chain or --height");
+            throw new IllegalArgumentException("either --new-chain or --height is required");
         }
         return floor(request.height(), request.round(), request.step());
     }
@@ -178,8 +179,8 @@ public final class LedgerCommands implements RouteGroup {
             throw new CommandException(
                     MessageCode.ENROLMENT_REFUSED,
                     "this cluster still writes log entries of version " + now.version()
-                            + ", with which RPC cannot confirm a mark",
-                    "Run `raftkms cluster finalize-upgrade`, then this command again; or give the state file.");
+                            + ", so RPC cannot confirm a mark",
+                    "Give the state file, or run `raftkms cluster finalize-upgrade` and then repeat this command.");
         }
         firstMark(key).ifPresent(first -> first.requireInit(key, floor));
         return now.key(key).filter(KeyState::sealed).isPresent()
@@ -231,7 +232,7 @@ public final class LedgerCommands implements RouteGroup {
         }
         if (found instanceof ImportedState.Foreign foreign) {
             throw new CommandException(
-                    MessageCode.IMPORT_FOREIGN, "the " + kind + " is not that of this key: " + foreign.why());
+                    MessageCode.IMPORT_FOREIGN, "the " + kind + " does not belong to this key: " + foreign.why());
         }
         if (found instanceof ImportedState.Reusable reusable) {
             return new CheckedStateFile(
@@ -438,23 +439,24 @@ public final class LedgerCommands implements RouteGroup {
      */
     public static HeightRoundStep position(Long height, Integer round, String step) {
         if (height == null) {
-            throw new IllegalArgumentException("give --height");
+            throw new IllegalArgumentException("--height is required");
         }
         if (height < 0 || (round != null && round < 0)) {
-            throw new IllegalArgumentException("--height and --round are 0 or more");
+            throw new IllegalArgumentException("--height and --round must not be negative");
         }
         if (round == null && step == null) {
             return HeightRoundStep.endOf(height);
         }
         if (round == null || step == null) {
-            throw new IllegalArgumentException("--round and --step go together");
+            throw new IllegalArgumentException("--round and --step must be used together");
         }
         return List.of(Step.PROPOSAL, Step.PREVOTE, Step.PRECOMMIT).stream()
                 .filter(one -> one.toString().equals(step))
                 .findFirst()
                 .map(one -> new HeightRoundStep(height, round, one))
                 .orElseThrow(
-                        () -> new IllegalArgumentException("--step is proposal, prevote or precommit, not " + step));
+                        () -> new IllegalArgumentException(
+                                "--step must be proposal, prevote or precommit, not " + step));
     }
 
     /** The value, or {@code USAGE} with the message of its {@link IllegalArgumentException}. */
@@ -504,7 +506,8 @@ public final class LedgerCommands implements RouteGroup {
                     "member " + member.self().name() + " has no key for chain " + chainId);
         }
         throw new CommandException(
-                MessageCode.USAGE, "chain " + chainId + " has " + fitting.size() + " keys: name one with --public-key");
+                MessageCode.USAGE,
+                        "chain " + chainId + " has " + fitting.size() + " keys: select one with --public-key");
     }
 
     private static boolean isMeant(KeyId key, String chainId, String publicKey) {

@@ -73,7 +73,7 @@ public final class RecoveryCommands implements RouteGroup {
         if (!clusterId.equals(request.clusterId())) {
             throw new CommandException(
                     MessageCode.RECOVERY_OTHER_CLUSTER,
-                    "the recovery is for cluster " + request.clusterId() + ", this is " + clusterId);
+                    "the recovery is for cluster " + request.clusterId() + ", but this cluster is " + clusterId);
         }
         List<RequestedKey> wanted = wanted(request);
         ledger.requireLeader();
@@ -113,14 +113,14 @@ public final class RecoveryCommands implements RouteGroup {
 
     private static RequestedKey wanted(RecoverRequest.Key key) {
         KeyType type = KeyType.named(key.keyType())
-                .orElseThrow(() -> new IllegalArgumentException("no key type is " + key.keyType()));
+                .orElseThrow(() -> new IllegalArgumentException("unknown key type " + key.keyType()));
         ByteString bytes = ConsensusPublicKey.ofHex(key.publicKey()).bytes();
         HeightRoundStep floor = key.floorWithin() == null
                 ? HeightRoundStep.endOf(key.floorHeight())
                 : PositionText.read(key.floorWithin())
                         .filter(at -> at.height() == key.floorHeight())
                         .orElseThrow(() ->
-                                new IllegalArgumentException(key.floorWithin() + " is not in the floor's height"));
+                                new IllegalArgumentException(key.floorWithin() + " is not at the height of the floor"));
         return new RequestedKey(
                 new KeyId(key.chainId(), new ConsensusPublicKey(type, bytes)),
                 new Enrolment.Floor(floor, Optional.empty()),
@@ -173,7 +173,7 @@ public final class RecoveryCommands implements RouteGroup {
         if (cause instanceof CommandException refused
                 && WAITING.contains(refused.failures().get(0).code())) {
             return refused.failures().get(0).detail()
-                    + ": run raftkms cluster finalize-upgrade, then this command again";
+                    + ": run raftkms cluster finalize-upgrade, then run this command again";
         }
         throw failure instanceof CompletionException known ? known : new CompletionException(failure);
     }
@@ -203,7 +203,7 @@ public final class RecoveryCommands implements RouteGroup {
         KeyReport now = KeyReport.of(member.ledger()
                 .key(key)
                 .orElseThrow(() -> new CommandException(
-                        MessageCode.OUTCOME_UNKNOWN, "this member has not applied the enrolment yet")));
+                        MessageCode.OUTCOME_UNKNOWN, "this member has not applied the enrollment yet")));
         return new RecoverReport.Key(key.chainId(), key.publicKey().hex(), now.state(), now.mark(), already, null);
     }
 }

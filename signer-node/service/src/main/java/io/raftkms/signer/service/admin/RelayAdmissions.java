@@ -101,7 +101,7 @@ public final class RelayAdmissions implements RouteGroup {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     barred.get(),
-                    "A revoked name cannot be used again. Make the relay under another name.");
+                    "A revoked name cannot be reused. Create the relay with a different name.");
         }
         // A revocation refuses a name. The key is on the host that was broken into, so it gets no other name either.
         for (RelayDefinition other : definitions.accepted().relays().values()) {
@@ -109,19 +109,19 @@ public final class RelayAdmissions implements RouteGroup {
                     && !other.name().equals(wanted.name())) {
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
-                        "this is the key of relay " + other.name(),
-                        "Correct the name, or make a new home with raftkms relay init.");
+                        "this key belongs to relay " + other.name(),
+                        "Correct the name, or create a new home directory with raftkms relay init.");
             }
         }
         if (!replace
                 && present.filter(old -> !old.removed() && !old.equals(wanted)).isPresent()) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "relay " + wanted.name() + " is admitted with another key, "
+                    "relay " + wanted.name() + " is already admitted with a different key, "
                             + present.get().fingerprint(),
-                    "If the new key replaces that one, add --replace. The old key then loses the chains that it has"
-                            + " through its admission. It keeps those that a certificate from the CA names, until that"
-                            + " expires or the relay is revoked.");
+                    "To replace the old key, add --replace. The old key then loses access to the chains that its"
+                            + " admission granted. It keeps access to any chains listed in a certificate from the"
+                            + " CA, until the certificate expires or the relay is revoked.");
         }
         return wanted;
     }
@@ -143,7 +143,7 @@ public final class RelayAdmissions implements RouteGroup {
                     name,
                     present -> new RelayDefinition(name, present.orElseThrow().fingerprint(), true));
         } catch (CommandException e) {
-            LOG.info("relay {} is refused, although the log still has its admission: {}", name, e.getMessage());
+            LOG.info("relay {} is refused, although the log still contains its admission: {}", name, e.getMessage());
         }
     }
 }

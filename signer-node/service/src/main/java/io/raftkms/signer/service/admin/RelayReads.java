@@ -28,7 +28,7 @@ public final class RelayReads implements RouteGroup {
 
     private CompletableFuture<RelayReadReport> read(RelayReadRequest request) {
         if (request.relay() == null || request.chainId() == null || request.port() < 1 || request.port() > 65_535) {
-            throw new CommandException(MessageCode.USAGE, "a question needs a relay, a port and a chain");
+            throw new CommandException(MessageCode.USAGE, "an RPC query needs a relay, a port and a chain");
         }
         RpcQuestion question =
                 LedgerCommands.usage(() -> RpcQuestion.of(request.method(), request.height(), request.page()));

@@ -65,7 +65,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
             LOG.debug("no relay is revoked");
         } catch (IOException | IllegalArgumentException e) {
             problem = "member " + member.self().name() + " serves no relay, because it cannot read " + file + " ("
-                    + e.getMessage() + "); copy that file from another member, and restart this one";
+                    + e.getMessage() + "); copy that file from another member, and restart this member";
             LOG.error(problem);
         }
         unreadable = Optional.ofNullable(problem);
@@ -84,7 +84,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         String name = request.name();
         if (name == null || !RelayIdentity.NAME.matcher(name).matches()) {
             throw new CommandException(
-                    MessageCode.USAGE, "the name of a relay has 1-32 lower-case letters, digits and hyphens");
+                    MessageCode.USAGE, "a relay name must be 1-32 lower-case letters, digits and hyphens");
         }
         return CompletableFuture.runAsync(() -> add(Set.of(name)), blocking)
                 .thenCompose(stored -> tellOthers())
@@ -110,7 +110,7 @@ public final class RevokedRelays implements PeerService<Set<String>, Boolean> {
         if (unreadable.isPresent() || all.size() > RelayNames.MOST) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    unreadable.orElse(file + " has " + RelayNames.MOST + " names already"));
+                    unreadable.orElse(file + " already contains the maximum of " + RelayNames.MOST + " names"));
         }
         try {
             DurableFiles.replace(file, (String.join("\n", all) + "\n").getBytes(StandardCharsets.US_ASCII));

@@ -131,7 +131,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 throw new CommandException(MessageCode.DRILL_REFUSED, "member " + one.name() + " does not answer");
             }
             if (one.facts().drill() != null) {
-                throw refused("another drill runs: " + one.facts().drill().sentence(), "wait until it has ended");
+                throw refused("another drill is running: " + one.facts().drill().sentence(), "wait for it to finish");
             }
         }
         List<ClusterReport.Member> away = report.members().stream()
@@ -143,14 +143,14 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                             + Objects.requireNonNullElse(one.facts().site(), "none"))
                     .collect(Collectors.joining(", "));
             throw refused(
-                    "no member is in site " + site + "; their sites are " + sites,
+                    "no member is in site " + site + "; the known sites are " + sites,
                     "on each member, set site in its own [[cluster.member]] and run raftkms reload -c FILE");
         }
         List<ClusterReport.Member> voters = report.voters();
         List<ClusterReport.Member> left =
                 voters.stream().filter(one -> !away.contains(one)).toList();
-        String advice = "this cluster would not survive the loss of that site: spread its members over three sites,"
-                + " with the key in two";
+        String advice = "this cluster would not survive the loss of that site: spread its members over three"
+                + " sites, and keep the key in at least two of them";
         List<String> names = away.stream().map(ClusterReport.Member::name).toList();
         List<Tolerance.Need> unmet = new Tolerance(report).without(names);
         if (!unmet.isEmpty() && unmet.get(0).kind() == ToleranceKind.MAJORITY) {
@@ -159,7 +159,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     .count();
             throw refused(
                     "without site " + site + ", " + remaining + " of " + voters.size()
-                            + " voters would remain, which is no majority",
+                            + " voters would remain, which is not a majority",
                     advice);
         }
         List<ClusterReport.Member> able =
@@ -172,7 +172,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
             }
         }
         if (able.isEmpty()) {
-            throw refused("without site " + site + ", no voter would remain that can sign with every key", advice);
+            throw refused("without site " + site + ", no remaining voter could sign with every key", advice);
         }
         if (!unmet.isEmpty()) {
             throw refused(
@@ -195,7 +195,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                     if (!refusals.isEmpty()) {
                         throw refused(
                                 refusals.get(0),
-                                "no member went silent; correct that, and begin again in " + KEPT_FREE.toSeconds()
+                                "no member was silenced; fix the cause, and try again in " + KEPT_FREE.toSeconds()
                                         + " s");
                     }
                     return askAll(new DrillStep(drill, asked.site(), away, asked.seconds(), true));
@@ -225,8 +225,8 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
         return reply.exceptionally(failure -> new DrillReply(false, "it does not answer"))
                 .thenApply(said -> said.agreed()
                         ? Optional.empty()
-                        : Optional.of("member " + id.name() + " does not take part: "
-                                + Objects.requireNonNullElse(said.refusal(), "its program is too old")));
+                        : Optional.of("member " + id.name() + " cannot take part: "
+                                + Objects.requireNonNullElse(said.refusal(), "its raftkms version is too old")));
     }
 
     @Override
@@ -246,17 +246,17 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
         boolean keptFree =
                 bound && agreed.equals(new DrillStep(step.drill(), step.site(), step.members(), step.seconds(), false));
         if (silence.isOn() || bound && !keptFree) {
-            return Optional.of("another drill runs, or is about to begin");
+            return Optional.of("another drill is running or about to start");
         }
         if (step.begin() && !keptFree) {
-            return Optional.of("it has not kept itself free for this drill");
+            return Optional.of("it is not reserved for this drill");
         }
         Duration length = Duration.ofSeconds(step.seconds());
         agreed = step;
         agreedUntil = now + (step.begin() ? LEAD.plus(length) : KEPT_FREE).toNanos();
         if (step.begin()) {
             LOG.warn(
-                    "drill from {}: site {} goes silent for {} s: {}",
+                    "drill started by {}: site {} goes silent for {} s: {}",
                     caller.name(),
                     step.site(),
                     step.seconds(),
@@ -280,10 +280,10 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
             return Optional.of("the request does not name a site and members of this cluster");
         }
         if (step.seconds() < FEWEST_SECONDS || step.seconds() > MOST_SECONDS) {
-            return Optional.of("a drill lasts " + FEWEST_SECONDS + " to " + MOST_SECONDS + " s");
+            return Optional.of("a drill must last " + FEWEST_SECONDS + " to " + MOST_SECONDS + " s");
         }
         if (step.members().contains(member.self().name()) != step.site().equals(site)) {
-            return Optional.of("its site has changed meanwhile");
+            return Optional.of("its site has changed since the drill was requested");
         }
         if (!group.settled()) {
             return Optional.of("the membership is changing");
@@ -293,7 +293,7 @@ public final class SiteDrills implements PeerService<DrillStep, DrillReply> {
                 .toList();
         return left.size() > group.voters().size() / 2 && !left.stream().allMatch(MemberId::isWitness)
                 ? Optional.empty()
-                : Optional.of("no majority with a key would remain");
+                : Optional.of("the remaining members would not form a majority that has a key");
     }
 
     private void goSilent(Duration length) {

@@ -53,8 +53,9 @@ public final class SpareShares {
         boolean fits = key.fitting().contains(request.name());
         boolean tooFew = left.size() < key.threshold();
         String why = request.name() + " cannot be removed: a signature needs " + key.threshold() + " shares of key "
-                + key.address() + ", and " + (left.isEmpty() ? "no other member" : "only " + String.join(", ", left))
-                + " would be left to answer with a share that fits";
+                + key.address() + ", and "
+                + (left.isEmpty() ? "no other member" : "only " + String.join(", ", left))
+                + " would remain available with a matching share";
         String first =
                 "First start the members that are down, or give another member a share with `raftkms cluster shares repair`.";
         if (fits && tooFew) {
@@ -67,7 +68,8 @@ public final class SpareShares {
                     why
                             + (tooFew
                                     ? ". The key may be lost without the share of " + request.name()
-                                    : ". No member could fail, and one lost share would lose the key"),
+                                    : ". Signing would stop if one more member failed, and the key would be lost"
+                                            + " if one more share were lost"),
                     first + " To accept the risk, repeat this command with --allow-no-spare.");
         }
     }

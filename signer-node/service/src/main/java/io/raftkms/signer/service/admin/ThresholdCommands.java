@@ -77,7 +77,7 @@ public final class ThresholdCommands implements RouteGroup {
             throw new CommandException(
                     MessageCode.SHARES_TOO_FEW,
                     "with " + threshold + " of " + threshold
-                            + " shares, one failed member stops the validator, and one lost share loses the key",
+                            + " shares, signing stops if one member fails, and the key is lost if one share is lost",
                     "Name one more holder, or add --allow-no-spare.");
         }
         return forEach(

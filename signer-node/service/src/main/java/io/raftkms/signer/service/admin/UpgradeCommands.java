@@ -66,7 +66,7 @@ public final class UpgradeCommands implements RouteGroup {
                 throw new CommandException(
                         MessageCode.UPGRADE_REFUSED,
                         "definitions need log entries of version " + needed + ", and "
-                                + (common < needed ? "a member runs an older release" : "keys are enrolled already"),
+                                + (common < needed ? "a member runs an older release" : "keys are already enrolled"),
                         "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
             }
             return commit(common);
@@ -93,7 +93,7 @@ public final class UpgradeCommands implements RouteGroup {
         if (obstacles.size() < member.group().members().size()) {
             throw new CommandException(
                     MessageCode.UPGRADE_REFUSED,
-                    "the leader knows only up to version " + now
+                    "the leader supports only versions up to " + now
                             + ", but other members are newer: upgrade this member too");
         }
     }
@@ -133,7 +133,7 @@ public final class UpgradeCommands implements RouteGroup {
                     return Optional.empty();
                 }
                 return Optional.of("member " + by.name()
-                        + (silence.isEmpty() ? " knows only up to version " + known : " " + silence));
+                        + (silence.isEmpty() ? " supports only versions up to " + known : " " + silence));
             }
         }
 
@@ -190,7 +190,7 @@ public final class UpgradeCommands implements RouteGroup {
             }
             return PeerCalls.FACTS.ask(member, id, Nothing.NOTHING, ANSWER).handle((facts, failure) -> {
                 if (UnreadableException.caused(failure)) {
-                    return new Answer(id, -1, "does not report which versions it knows");
+                    return new Answer(id, -1, "does not report which versions it supports");
                 }
                 if (failure != null) {
                     return new Answer(id, -1, "does not answer");
@@ -208,7 +208,7 @@ public final class UpgradeCommands implements RouteGroup {
     static final class LedgerUpgrade {
         /** What the operator should know after an enrolment that needed the upgrade. */
         static final String NOTE =
-                "this type of key needs newer log entries, so members cannot return to an older release";
+                "this key type needs a newer log entry version, so members cannot be downgraded to an older release";
 
         private final ClusterMember member;
         private final MemberVersions versions;
@@ -236,9 +236,9 @@ public final class UpgradeCommands implements RouteGroup {
                 throw new CommandException(
                         MessageCode.ENROLMENT_REFUSED,
                         "this type of key needs log entries of version " + enrolment.firstVersion()
-                                + ", and this cluster still writes version " + now.version()
-                                + " for members of older releases",
-                        "Run `raftkms cluster finalize-upgrade`, then this command again.");
+                                + ", but this cluster still writes version " + now.version()
+                                + " for members on older releases",
+                        "Run `raftkms cluster finalize-upgrade`, then run this command again.");
             }
         }
 
@@ -273,9 +273,9 @@ public final class UpgradeCommands implements RouteGroup {
             return Optional.empty();
         }
         String lacks = ledger.version() < KnownVersions.firstWithUnconfirmedMarks()
-                ? "an imported or raised mark is believed without the chain's confirmation"
+                ? "an imported or raised mark is trusted without the chain's confirmation"
                 : "RPC cannot confirm a mark, and a validator that returns after 100,000 blocks is refused";
-        return Optional.of(lacks + " until the upgrade is final: raftkms cluster finalize-upgrade -c FILE, once all"
-                + " members run this release");
+        return Optional.of(lacks + " until the upgrade is finalized; when all members run this release, run:"
+                + " raftkms cluster finalize-upgrade -c FILE");
     }
 }

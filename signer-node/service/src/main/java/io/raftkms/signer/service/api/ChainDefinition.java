@@ -72,7 +72,8 @@ public record ChainDefinition(
         public RelayNode {
             RelayDefinition.requireName(relay);
             rpcPort = rpcPort == null ? Integer.valueOf(USUAL_RPC) : rpcPort;
-            require(port >= 1 && port <= 65_535 && rpcPort >= 0 && rpcPort <= 65_535, "a port is between 1 and 65535");
+            require(port >= 1 && port <= 65_535 && rpcPort >= 0 && rpcPort <= 65_535,
+                    "a port must be between 1 and 65535");
         }
 
         /** With its RPC on the usual port. */
@@ -93,7 +94,7 @@ public record ChainDefinition(
      */
     public record NextKey(String publicKey, Integer threshold) {
         public NextKey {
-            require(publicKey != null, "a rotation needs its key");
+            require(publicKey != null, "a rotation needs a new key");
             publicKey = ConsensusPublicKey.ofHex(publicKey).hex();
         }
     }
@@ -101,10 +102,10 @@ public record ChainDefinition(
     public ChainDefinition {
         require(
                 id != null && id.matches("[A-Za-z0-9_.-]{1,50}"),
-                "a chain id is 1-50 letters, digits, hyphens, underscores and dots");
+                "a chain id must be 1-50 letters, digits, hyphens, underscores and dots");
         require(
                 publicKey != null && validators != null && relays != null && rpc != null,
-                "a chain needs its key and its nodes");
+                "a chain needs a key and a list of nodes");
         ConsensusPublicKey key = ConsensusPublicKey.ofHex(publicKey);
         publicKey = key.hex();
         validators = validators.stream().map(ChainDefinition::validator).toList();
@@ -116,15 +117,15 @@ public record ChainDefinition(
         for (List<?> addresses : List.of(validators, relayed, rpc)) {
             require(
                     addresses.size() <= MOST_ADDRESSES,
-                    "a chain has at most " + MOST_ADDRESSES + " addresses of each kind");
+                    "a chain can have at most " + MOST_ADDRESSES + " addresses of each kind");
             require(Set.copyOf(addresses).size() == addresses.size(), "the same address is given twice");
         }
         requireFitting(key, threshold);
         if (next != null) {
-            require(!next.publicKey().equals(publicKey), "a rotation needs another key than the present one");
+            require(!next.publicKey().equals(publicKey), "the new key must be different from the current key");
             requireFitting(ConsensusPublicKey.ofHex(next.publicKey()), next.threshold());
         }
-        require(maxHeight == null || maxHeight >= 1, "max_height is at least 1");
+        require(maxHeight == null || maxHeight >= 1, "max_height must be at least 1");
         require(
                 sharedKey || validators.size() + relays.size() <= 1,
                 "several validator nodes with one key need shared_key");
@@ -133,7 +134,7 @@ public record ChainDefinition(
         network = rawBytes ? null : named.map(Network::name).orElse(null);
         require(
                 addressPrefix == null || AddressPrefix.isValid(addressPrefix),
-                "an address prefix is " + AddressPrefix.FORM);
+                "an address prefix must be " + AddressPrefix.FORM);
     }
 
     /** Without {@code network}, {@code addressPrefix} and {@code rpcCa}. */
@@ -216,7 +217,7 @@ public record ChainDefinition(
     private static void requireFitting(ConsensusPublicKey key, Integer threshold) {
         require(
                 threshold == null || (threshold >= 2 && key.type() == KeyType.ED25519),
-                "a threshold is at least 2, and needs an Ed25519 key");
+                "a threshold must be at least 2 and requires an Ed25519 key");
     }
 
     private static String validator(String text) {
@@ -227,14 +228,14 @@ public record ChainDefinition(
                 .orElseThrow(() -> new IllegalArgumentException(text + " " + ValidatorSettings.addressRefusal(text)));
         require(
                 address instanceof ValidatorAddress.Tcp,
-                "a unix socket belongs into the raftkms.toml of the member on that host");
+                "a Unix socket must be configured in the raftkms.toml of the member on that host");
         return address.toString();
     }
 
     /** No message repeats the text, which may contain a password. */
     private static String rpc(String text) {
-        String form = "an rpc address in the cluster is http://HOST:PORT or https://HOST:PORT. One with a path can"
-                + " contain a credential, and belongs into each member's raftkms.toml";
+        String form = "an rpc address stored in the cluster must be http://HOST:PORT or https://HOST:PORT. A path"
+                + " can contain a credential, so put an address with a path in each member's raftkms.toml";
         require(text != null && text.length() <= LONGEST_ADDRESS && text.matches("(?i)https?://[^/?#@\\s]+/?"), form);
         String plain = text.replaceFirst("/$", "").toLowerCase(Locale.ROOT);
         try {

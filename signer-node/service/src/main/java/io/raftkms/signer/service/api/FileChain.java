@@ -83,10 +83,12 @@ public record FileChain(
     /** Why no definition can stand for this chain; empty if one can. */
     public Optional<String> obstacle() {
         if (keys != 1) {
-            return Optional.of("the file has " + keys + " keys for it, and a chain in the cluster has exactly one");
+            return Optional.of("the file has " + keys
+                    + " keys for this chain, but a chain defined in the cluster must have exactly one");
         }
         return maxHeights.size() > 1
-                ? Optional.of("its nodes have different values of max_height, and a chain in the cluster has only one")
+                ? Optional.of("its nodes have different max_height values, but a chain defined in the cluster can"
+                        + " have only one")
                 : Optional.empty();
     }
 

@@ -33,7 +33,7 @@ public record KeyGift(
         publicKey = ConsensusPublicKey.ofHex(String.valueOf(publicKey)).hex();
         publicShares = publicShares == null ? List.of() : List.copyOf(publicShares);
         if (splitId != null && !splitId.matches(SPLIT_ID)) {
-            throw new IllegalArgumentException("the id of a split is 32 hexadecimal digits");
+            throw new IllegalArgumentException("the id of a split must be 32 hexadecimal digits");
         }
         if (secret == null && threshold == null) {
             throw new IllegalArgumentException("a whole key needs its secret");

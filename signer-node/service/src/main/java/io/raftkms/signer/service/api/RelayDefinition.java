@@ -12,13 +12,13 @@ public record RelayDefinition(String name, String fingerprint, boolean removed) 
     public RelayDefinition {
         requireName(name);
         if (fingerprint == null || !fingerprint.matches("[0-9a-f]{64}")) {
-            throw new IllegalArgumentException("a fingerprint is 64 hex digits");
+            throw new IllegalArgumentException("a fingerprint must be 64 hex digits");
         }
     }
 
     static void requireName(String name) {
         if (name == null || !RelayIdentity.NAME.matcher(name).matches()) {
-            throw new IllegalArgumentException("the name of a relay is 1-32 lower-case letters, digits and hyphens");
+            throw new IllegalArgumentException("a relay name must be 1-32 lower-case letters, digits and hyphens");
         }
     }
 }

@@ -26,7 +26,7 @@ public final class AuditAlarms {
 
     void lost(long events, String why) {
         lost.addAndGet(events);
-        AuditLog.LOG.warn("audit: {} events are missing from the chain ({}); signing is unaffected", events, why);
+        AuditLog.LOG.warn("audit: {} events are missing from the audit log ({}); signing is unaffected", events, why);
     }
 
     /**
@@ -45,7 +45,7 @@ public final class AuditAlarms {
     /** The queue has room again; the lost events were counted before. */
     void overflowed(long events) {
         AuditLog.LOG.warn(
-                "audit: {} events are missing from the chain (the queue was full); signing is unaffected", events);
+                "audit: {} events are missing from the audit log (the queue was full); signing is unaffected", events);
     }
 
     void failed(String what, Throwable cause) {

@@ -18,7 +18,7 @@ public record AuditHead(long seq, String hash) {
 
     public AuditHead {
         if (seq < 0 || !HASH.matcher(hash).matches()) {
-            throw new IllegalArgumentException("a head is a number from 0 and 64 hex digits");
+            throw new IllegalArgumentException("a head consists of a non-negative number and 64 hex digits");
         }
     }
 
@@ -30,7 +30,8 @@ public record AuditHead(long seq, String hash) {
     public static AuditHead parse(String text) {
         var matcher = TEXT.matcher(text.strip());
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("a head is written SEQ:HASH, the hash as 64 lower-case hex digits");
+            throw new IllegalArgumentException(
+                    "a head must have the form SEQ:HASH, where HASH is 64 lower-case hex digits");
         }
         return new AuditHead(Long.parseLong(matcher.group(1)), matcher.group(2));
     }

@@ -79,7 +79,7 @@ public record AuditLine(AuditHead head, String prev, Instant time, long upto, St
     static AuditLine parse(byte[] line) throws AuditFormatException {
         int length = line.length - SUFFIX_BYTES;
         if (length <= 0 || line.length > MAX_BYTES) {
-            throw new AuditFormatException("its length is not that of an audit line");
+            throw new AuditFormatException("its length is invalid for an audit line");
         }
         var suffix = SUFFIX.matcher(new String(line, length, SUFFIX_BYTES, StandardCharsets.ISO_8859_1));
         if (!suffix.matches()) {

@@ -248,7 +248,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             LOG.info("audit: head {} in {}", forced, settings.directory());
             return true;
         } catch (IOException e) {
-            alarms.failed("cannot open the chain in " + settings.directory(), e);
+            alarms.failed("cannot open the audit log in " + settings.directory(), e);
             if (!ending) {
                 TimeUnit.NANOSECONDS.sleep(SECOND);
             }
@@ -305,7 +305,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
 
     /** Lines since the last fsync may or may not be on the disk: the gap record states how many are missing at most. */
     private void broken(IOException failure) {
-        alarms.failed("cannot write the chain in " + settings.directory(), failure);
+        alarms.failed("cannot write the audit log in " + settings.directory(), failure);
         if (writer != null) {
             writer.abandon();
             alarms.lost(written, "a write failed");
@@ -327,7 +327,7 @@ public final class AuditLog implements AppliedObserver, DecisionListener, LinkEv
             anchor();
             writer.close();
         } catch (IOException e) {
-            alarms.failed("the chain did not close", e);
+            alarms.failed("cannot close the audit log", e);
         }
     }
 }

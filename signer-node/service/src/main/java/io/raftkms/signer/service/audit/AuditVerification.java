@@ -91,7 +91,7 @@ public final class AuditVerification {
             if (line.complete()) {
                 read(next, line.bytes());
             } else {
-                tornAt = new AuditFinding(file, number, "the file ends within this line");
+                tornAt = new AuditFinding(file, number, "the file ends in the middle of this line");
                 torn = Optional.of(AuditTail.Torn.of(next, line.bytes()));
             }
         });
@@ -123,7 +123,7 @@ public final class AuditVerification {
 
     private void begin(AuditFile of, AuditLine line) {
         if (line.head().seq() != of.firstSeq()) {
-            found("it has number " + line.head().seq() + ", the name of its file says " + of.firstSeq());
+            found("it has number " + line.head().seq() + ", but the file name says " + of.firstSeq());
         }
         JsonNode told = line.fields().path("torn");
         boolean tells = line.kind().equals("opened") && told.isObject();
@@ -132,7 +132,8 @@ public final class AuditVerification {
             findings(tornAt);
         }
         if (tells && !fits) {
-            found("it reports a torn line in " + told.path("file").asText() + " that is missing or was changed");
+            found("it reports a partly written line in " + told.path("file").asText()
+                    + ", but that line is missing or was changed");
         }
         torn = Optional.empty();
     }
@@ -165,8 +166,8 @@ public final class AuditVerification {
         startFinding = new AuditFinding(
                 file,
                 number,
-                "the chain begins with number " + firstSeq
-                        + ", and no line says that retention removed what was before");
+                "the audit log begins with number " + firstSeq
+                        + ", but has no record that retention deleted the earlier lines");
     }
 
     /** Evaluates lines that describe the chain itself. */
@@ -176,7 +177,7 @@ public final class AuditVerification {
             case "opened" -> {
                 String of = fields.path("member").asText();
                 if (!member.isEmpty() && !member.equals(of)) {
-                    found("it belongs to member " + of + ", the lines before it to " + member);
+                    found("it belongs to member " + of + ", but the previous lines belong to " + member);
                 }
                 member = of;
                 if (fields.has("damage")) {
@@ -196,7 +197,7 @@ public final class AuditVerification {
                         fields.path("why").asText().equals("snapshot")
                                 ? "log entries " + fields.path("from_index").asLong() + " to "
                                         + fields.path("to_index").asLong()
-                                        + " came as a snapshot, without their decisions"
+                                        + " were received as a snapshot, without their decisions"
                                 : "up to " + fields.path("events").asLong() + " events before it were lost");
             default -> {}
         }
@@ -204,8 +205,7 @@ public final class AuditVerification {
             if (head.seq() == line.head().seq()) {
                 matchedHeads++;
                 if (!head.equals(line.head())) {
-                    found("it is not the line that the saved head " + head
-                            + " refers to: the chain was rewritten up to here");
+                    found("it does not match the saved head " + head + ": the audit log was rewritten up to this line");
                 }
             }
         }
@@ -220,7 +220,7 @@ public final class AuditVerification {
             findings(new AuditFinding(
                     tornAt.file(),
                     tornAt.line(),
-                    tornAt.what() + ": it was cut, or the member has crashed and not started since"));
+                    tornAt.what() + ": the file was truncated, or the member crashed and has not restarted"));
         }
         if (start.seq() > 0 && !start.equals(retired)) {
             findings(startFinding);
@@ -231,15 +231,15 @@ public final class AuditVerification {
                 findings(new AuditFinding(
                         file,
                         number,
-                        "the chain ends with number " + end.seq() + ", but the saved head has number " + head.seq()
-                                + ": " + (head.seq() - end.seq()) + " lines were cut off at its end"));
+                        "the audit log ends with number " + end.seq() + ", but the saved head has number "
+                                + head.seq() + ": the last " + (head.seq() - end.seq()) + " lines are missing"));
             } else if (head.seq() < firstSeq) {
                 notes.add("the head " + head + " is older than the first line and cannot be compared");
             }
         }
         if (matchedHeads == 0) {
-            notes.add("no saved head belongs to a line of this chain: if the chain was cut off after a line, or"
-                    + " rewritten up to its end, this check cannot find it");
+            notes.add("no saved head matches a line of this audit log, so this check cannot detect whether the"
+                    + " last lines were removed or rewritten");
         }
     }
 

@@ -140,7 +140,7 @@ final class AuditWriter implements AutoCloseable {
         AuditLine line = AuditLine.after(head, clock.instant().truncatedTo(ChronoUnit.MILLIS), upto, kind, fields);
         byte[] bytes = line.encode();
         if (bytes.length > AuditLine.MAX_BYTES) {
-            throw new IllegalArgumentException("an audit line of " + bytes.length + " bytes");
+            throw new IllegalArgumentException("an audit line is too long: " + bytes.length + " bytes");
         }
         pending.writeBytes(bytes);
         head = line.head();

@@ -28,7 +28,7 @@ public final class ForwardingRights {
             return Optional.of(AdminReply.failed(
                     AdminReply.CONFLICT,
                     MessageCode.WITNESS_REFUSED,
-                    "the leader, " + member.self().name() + ", does not take this command from the witness "
+                    "the leader, " + member.self().name() + ", does not accept this command from the witness "
                             + caller.name()));
         }
         return refusalWhileWitnessLeads(member, route.get());
@@ -42,8 +42,8 @@ public final class ForwardingRights {
         return Optional.of(AdminReply.failed(
                 AdminReply.CONFLICT,
                 MessageCode.NO_LEADER,
-                "the witness " + member.self().name()
-                        + " leads until a member with the key takes over; then run the command on such a member"));
+                "the witness " + member.self().name() + " is the temporary leader; wait until a member with the"
+                        + " key takes over, then run the command on a member with the key"));
     }
 
     /** The peer port also answers members that are only in raftkms.toml; those may not command. */

@@ -146,7 +146,7 @@ public final class PeerCalls {
             json(DrillStep.class),
             json(DrillReply.class),
             Right.voterWithKeys(caller -> new DrillReply(
-                    false, "only a voter with keys may begin a drill, and " + caller.name() + " is none")),
+                    false, caller.name() + " cannot start a drill, because it is not a voter with keys")),
             new DrillReply(false, "it cannot read the request"));
 
     /** Declared in the signing core, which cannot depend on this table. */
@@ -158,7 +158,8 @@ public final class PeerCalls {
             Marker.beforeBody("held-keys "),
             jsonObject(AskedKeys.class),
             json(HeldKeys.class),
-            Right.voterWithKeys(caller -> new HeldKeys(List.of(), false, "it takes keys only from a voter with keys")),
+            Right.voterWithKeys(caller -> new HeldKeys(List.of(), false,
+                    "it accepts keys only from a voter with keys")),
             new HeldKeys(List.of(), false, "it cannot read the request"));
 
     /** Gives a member keys. No call fetches a key. */
@@ -167,7 +168,7 @@ public final class PeerCalls {
             Marker.beforeBody("give-keys "),
             jsonObject(GivenKeys.class),
             json(TakenKeys.class),
-            Right.voterWithKeys(caller -> new TakenKeys(List.of("it takes keys only from a voter with keys"))),
+            Right.voterWithKeys(caller -> new TakenKeys(List.of("it accepts keys only from a voter with keys"))),
             new TakenKeys(List.of("it cannot read the request")));
 
     /** Asks the leader to append a definition that the caller has signed. The leader may be a witness. */
@@ -263,7 +264,7 @@ public final class PeerCalls {
 
         public GivenKeys {
             if (gifts.size() > MOST) {
-                throw new IllegalArgumentException("one call gives at most " + MOST + " keys");
+                throw new IllegalArgumentException("one call can send at most " + MOST + " keys");
             }
             gifts = List.copyOf(gifts);
         }
@@ -318,7 +319,7 @@ public final class PeerCalls {
         } catch (UnknownEntryException e) {
             throw new IllegalArgumentException("it is not a log entry", e);
         }
-        throw new IllegalArgumentException("it is a log entry of another kind");
+        throw new IllegalArgumentException("it is the wrong kind of log entry");
     }
 
     private static ForwardedCommand readCommand(byte[] json) {

@@ -15,7 +15,7 @@ public final class RelayNames {
         Set<String> names =
                 text.lines().map(String::strip).filter(line -> !line.isEmpty()).collect(Collectors.toUnmodifiableSet());
         if (names.size() > MOST || !names.stream().allMatch(RelayIdentity.NAME.asMatchPredicate())) {
-            throw new IllegalArgumentException("it is not a list of at most " + MOST + " names of relays");
+            throw new IllegalArgumentException("it is not a list of at most " + MOST + " relay names");
         }
         return names;
     }

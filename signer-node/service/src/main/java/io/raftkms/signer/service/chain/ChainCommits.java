@@ -277,7 +277,7 @@ final class ChainCommits {
         older.searched = trouble.isEmpty();
         older.warning =
                 trouble.map(why -> "chain " + chainId + ": older blocks have not been searched for signatures of "
-                        + key.address() + ", so its mark may be too low; the search is repeated: " + why);
+                        + key.address() + ", so its mark may be too low; the search will be retried: " + why);
         if (!older.searched) {
             older.retry.failed();
             if (older.retry.failures() == 1) {
@@ -294,8 +294,8 @@ final class ChainCommits {
         }
         ledger.raise(key.key(), height);
         LOG.warn(
-                "chain {}: the commit of block {} has a signature of {} above the high-water mark {}: raised the mark to"
-                        + " the end of this height",
+                "chain {}: the commit of block {} contains a signature from {} above the high-water mark {}:"
+                        + " raised the mark to the end of this height",
                 chainId,
                 height,
                 key.address(),
@@ -356,7 +356,7 @@ final class ChainCommits {
 
     private void worked() {
         if (retry.failures() >= TOLD_FAILURES) {
-            LOG.info("chain {}: commits are compared again", chainId);
+            LOG.info("chain {}: commits are being checked again", chainId);
         }
         retry.reset();
     }
@@ -383,11 +383,11 @@ final class ChainCommits {
     }
 
     private String behind(long newest) {
-        return "node " + node + ": it is behind the chain, and shows no block after " + newest;
+        return "node " + node + ": it is behind the chain and has no block after " + newest;
     }
 
     private String notCompared(String why) {
-        return "chain " + chainId + ": commits cannot be compared, " + why;
+        return "chain " + chainId + ": cannot check commits: " + why;
     }
 
     private Seen see() {
@@ -421,7 +421,7 @@ final class ChainCommits {
                 && nanoTime.getAsLong() - allAnsweredNanos > SPARE_PATIENCE_NANOS) {
             node.failures()
                     .forEach(
-                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read, " + why));
+                            why -> lines.add("WARNING: chain " + chainId + ": one rpc address cannot be read: " + why));
         }
         return List.copyOf(lines);
     }

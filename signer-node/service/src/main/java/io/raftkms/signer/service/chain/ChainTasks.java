@@ -59,7 +59,7 @@ final class ChainTasks {
             for (Map.Entry<String, Task> one : byChain.entrySet()) {
                 CountDownLatch ended = start(one.getKey(), one.getValue(), threads);
                 if (!ended.await(ROUND.toNanos() / byChain.size(), TimeUnit.NANOSECONDS)) {
-                    LOG.trace("chain {}: {} goes on beside the other chains", one.getKey(), name);
+                    LOG.trace("chain {}: {} continues in parallel with the other chains", one.getKey(), name);
                 }
             }
         } catch (InterruptedException closing) {

@@ -52,7 +52,7 @@ public final class CommitWatch {
             Clock clock,
             Executor readers) {
         this.clock = clock;
-        this.tasks = new ChainTasks("the comparison of commits", readers);
+        this.tasks = new ChainTasks("the commit check", readers);
         this.member = member;
         this.configured = configured;
         this.nanoTime = nanoTime;

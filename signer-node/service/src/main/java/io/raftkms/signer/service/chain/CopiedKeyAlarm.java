@@ -40,7 +40,7 @@ final class CopiedKeyAlarm {
         boolean begins = sentence.isEmpty() || height - last > QUIET_BLOCKS;
         last = height;
         sentence = MessageCode.COPIED_KEY + " chain " + key.key().chainId() + ": the commit of block " + height
-                + " has a signature of " + key.address() + " that this cluster did not make";
+                + " contains a signature from " + key.address() + " that this cluster did not create";
         if (begins) {
             LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
         }

@@ -121,7 +121,7 @@ public final class MarkCheck {
 
     private String next(KeyId key, ChainSignatures.Search found) {
         Optional<KeyState> state = member.ledger().key(key);
-        String file = "import the state file that the last one wrote";
+        String file = "import the state file of the signer that ran last";
         if (state.filter(KeyState::sealed).isPresent()) {
             return file + "; if it is lost, leave the key sealed here";
         }

@@ -203,7 +203,7 @@ final class MarkConfirmation {
             run.suspect &= !run.isLate();
             return false;
         } catch (RuntimeException defect) {
-            Progress failed = Progress.blocked("an internal error; the leader's log has the details");
+            Progress failed = Progress.blocked("internal error; the leader's log has the details");
             if (!failed.equals(progress)) {
                 LOG.error("chain {}: the confirmation of the mark failed; it will run again", key.chainId(), defect);
             }
@@ -251,15 +251,15 @@ final class MarkConfirmation {
         Optional<Long> farAbove = state().jump().map(Jump::height).filter(this::isFarAboveChain);
         if (farAbove.isPresent()) {
             return Progress.blocked("a node asked for height " + farAbove.get() + ", but the chain is at "
-                    + block.height() + "; stop that node if it is on a fork, or else correct rpc");
+                    + block.height() + "; stop that node if it is on a fork; otherwise correct the rpc setting");
         }
         if (!evidence.isHighEnough(block.height())) {
-            return Progress.waiting("the chain is at block " + block.height() + ", and block "
-                    + (evidence.firstHeight() + 2) + " is needed");
+            return Progress.waiting(
+                    "the chain is at block " + block.height() + "; waiting for block " + (evidence.firstHeight() + 2));
         }
         if (!evidence.isCompletedBy(block.height(), block.time())) {
-            return run.delayed("block " + block.height() + " has the time " + block.time() + ", and a block after "
-                    + run.began + " is needed; check this host's clock, and whether the RPC node is current");
+            return run.delayed("block " + block.height() + " has timestamp " + block.time() + ", but a block after "
+                    + run.began + " is needed; check this host's clock, and that the RPC node is in sync");
         }
         if (state().pause().filter(pause -> pause.covers(block.height())).isPresent()) {
             return Progress.blocked("the key is paused at the chain's height, " + block.height());
@@ -311,16 +311,16 @@ final class MarkConfirmation {
 
     private Progress raise(Precommit foreign) throws IOException, InterruptedException {
         ledger.raise(key, foreign.height());
-        String sentence = "the commit of block " + foreign.height() + " has a signature of " + signer(foreign)
-                + " above the high-water mark; raised the mark to the end of that height";
+        String sentence = "the commit of block " + foreign.height() + " contains a signature from "
+                + signer(foreign) + " above the high-water mark; raised the mark to the end of that height";
         LOG.warn("chain {}: {}", key.chainId(), sentence);
         return Progress.waiting(sentence);
     }
 
     private Progress alarm(Precommit foreign) throws IOException, InterruptedException {
         String sentence = MessageCode.COPIED_KEY + " chain " + key.chainId() + ": the commit of block "
-                + foreign.height() + " has a signature of " + signer(foreign)
-                + " that another signer made after the key was given to this cluster; the key is paused";
+                + foreign.height() + " contains a signature from " + signer(foreign)
+                + " that another signer created after the key was given to this cluster; the key is paused";
         LOG.error("ALARM: {}. {}", sentence, MessageCode.COPIED_KEY.toDo());
         ledger.pause(key);
         return new Progress(Progress.Kind.ALARM, sentence);

@@ -52,7 +52,7 @@ public final class VotingShare implements VotingPower {
 
     /** @param readers runs the calls to nodes, which may take seconds */
     VotingShare(ChainReaders configured, Supplier<List<KeyId>> keys, LongSupplier nanoTime, Executor readers) {
-        this.tasks = new ChainTasks("the reading of the voting power", readers);
+        this.tasks = new ChainTasks("the voting power check", readers);
         this.configured = configured;
         this.keys = keys;
         this.nanoTime = nanoTime;
@@ -121,7 +121,8 @@ public final class VotingShare implements VotingPower {
                 troubles.remove(chain);
             } else if (!shares.containsKey(chain)) {
                 String trouble = "chain " + chain
-                        + ": no votes are guessed until rpc tells this validator's voting power: " + e.getMessage();
+                        + ": no votes are guessed until rpc reports this validator's voting power: "
+                        + e.getMessage();
                 if (troubles.put(chain, trouble) == null) {
                     LOG.warn("{}; trying again", trouble);
                 }
@@ -141,6 +142,7 @@ public final class VotingShare implements VotingPower {
 
     private static String warning(String chain, Share share) {
         return "chain " + chain + ": guess_votes has no effect, because this validator has "
-                + Math.round(share.part * 100) + " % of the voting power, and the chain cannot go on without its votes";
+                + Math.round(share.part * 100)
+                + " % of the voting power, and the chain cannot continue without its votes";
     }
 }

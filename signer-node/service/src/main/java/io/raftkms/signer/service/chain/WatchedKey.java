@@ -156,9 +156,8 @@ final class WatchedKey {
 
     private String claimWarning(long height) {
         return "chain " + key.chainId() + ": the RPC node lists a vote of " + address() + " in the commit of block "
-                + height
-                + " that this cluster did not sign. An aggregate signature cannot prove that, so the key is not"
-                + " stopped; if a block explorer shows the vote too, another signer has the key";
+                + height + " that this cluster did not sign. An aggregate signature does not prove this, so the"
+                + " key is not paused. If a block explorer shows the vote too, another signer has the key";
     }
 
     void remember(KeyState now) {

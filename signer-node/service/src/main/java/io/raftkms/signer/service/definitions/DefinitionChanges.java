@@ -51,7 +51,7 @@ final class DefinitionChanges {
     void requireChangeable() {
         if (!member.caughtUp() || member.leadership().role() == RaftRole.STARTING) {
             throw new CommandException(
-                    MessageCode.NO_LEADER, "this member is starting, and does not have the whole log yet");
+                    MessageCode.NO_LEADER, "this member is starting and has not caught up with the log yet");
         }
         if (!member.group().isVoterWithKeys(member.self())) {
             throw new CommandException(MessageCode.WITNESS_REFUSED, "only a voter with keys can change a definition");
@@ -59,7 +59,7 @@ final class DefinitionChanges {
         if (member.ledger().version() < KnownVersions.firstWithDefinitions()) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "the log has version " + member.ledger().version() + ", and definitions need version "
+                    "the log has version " + member.ledger().version() + ", but definitions need version "
                             + KnownVersions.firstWithDefinitions(),
                     "When all members run this version of raftkms, run: raftkms cluster finalize-upgrade");
         }
@@ -111,7 +111,8 @@ final class DefinitionChanges {
                 ? writer.signAgain(present.orElseThrow(), signer)
                 : writer.sign(present, next, signer);
         if (!wanted.statement().name().equals(name) || wanted.bytes().size() > Definition.MAX_BYTES) {
-            throw new CommandException(MessageCode.DEFINITION_REFUSED, name + " is too long, or has another name");
+            throw new CommandException(MessageCode.DEFINITION_REFUSED,
+                    "the definition " + name + " is too long, or its name does not match");
         }
         // A definition that the members refuse would still replace the good one in the ledger.
         requireNone(follower.problem(name).filter(Problem::unwritten));

@@ -152,7 +152,7 @@ final class DefinitionFollower implements AutoCloseable {
                         signAgain();
                     }
                 } catch (MemberFaultException | RuntimeException e) {
-                    LOG.warn("cannot follow the definitions of chains; trying again: {}", PlainCause.of(e));
+                    LOG.warn("cannot process the chain definitions; trying again: {}", PlainCause.of(e));
                 }
                 signal.await(RECHECK);
             }
@@ -220,7 +220,7 @@ final class DefinitionFollower implements AutoCloseable {
         } catch (IllegalArgumentException e) {
             report(
                     entry,
-                    "it has no valid signature, or a setting that this version of raftkms does not accept",
+                    "its signature is invalid, or it contains a setting that this version of raftkms does not accept",
                     false);
         }
         return Optional.empty();

@@ -34,7 +34,7 @@ public record DefinitionStatement(
                 || basedOn < 0
                 || number <= basedOn
                 || (chain == null) == (relay == null)) {
-            throw new IllegalArgumentException("it is not a definition of the format \"" + FORMAT + "\"");
+            throw new IllegalArgumentException("it is not a definition in the format \"" + FORMAT + "\"");
         }
     }
 

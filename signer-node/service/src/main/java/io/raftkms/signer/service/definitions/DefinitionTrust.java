@@ -42,10 +42,10 @@ record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certific
         }
         if (offered.number() <= known.number()) {
             return Optional.of(
-                    "its number " + offered.number() + " is not above " + known.number() + ", which this member has");
+                    "its number " + offered.number() + " is not above this member's current number " + known.number());
         }
         return offered.basedOn() < known.number()
-                ? Optional.of("its author did not have number " + known.number() + ", which this member has")
+                ? Optional.of("its author had not seen number " + known.number() + ", which this member has accepted")
                 : Optional.empty();
     }
 
@@ -53,7 +53,7 @@ record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certific
     Optional<String> distrust(SignedDefinition definition) {
         DefinitionStatement statement = definition.statement();
         if (!statement.clusterId().equals(clusterId)) {
-            return Optional.of("it is of another cluster");
+            return Optional.of("it belongs to a different cluster");
         }
         if (voters.stream()
                 .noneMatch(voter -> !voter.isWitness() && voter.toString().equals(statement.member()))) {
@@ -66,7 +66,7 @@ record DefinitionTrust(String clusterId, Set<MemberId> voters, List<X509Certific
             definition.envelope().requireBy(clusterId, statement.member(), statement.madeAt(), authorities);
             return Optional.empty();
         } catch (IllegalArgumentException e) {
-            return Optional.of("its certificate is not from this cluster's CA for its signer");
+            return Optional.of("its certificate was not issued to its signer by this cluster's CA");
         }
     }
 }

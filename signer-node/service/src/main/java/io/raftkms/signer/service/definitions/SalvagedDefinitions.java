@@ -50,7 +50,7 @@ public record SalvagedDefinitions(
                 Optional<String> why =
                         new DefinitionTrust(clusterId, signers, authorities, Set.of()).distrust(definition);
                 if (why.isPresent()) {
-                    refused.add("a definition of " + statement.name() + " is left out: " + why.get());
+                    refused.add("a definition of " + statement.name() + " was skipped: " + why.get());
                 } else {
                     newest.merge(
                             statement.name(),
@@ -59,7 +59,7 @@ public record SalvagedDefinitions(
                                     one -> one.statement().number())));
                 }
             } catch (IllegalArgumentException e) {
-                refused.add("a definition is left out: it has no valid signature, or cannot be read");
+                refused.add("a definition was skipped: it has no valid signature, or cannot be read");
             }
         }
         return new SalvagedDefinitions(

@@ -88,7 +88,7 @@ public record Bundle(
         try {
             return Json.STRICT.writeValueAsBytes(this);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a bundle has no JSON", e);
+            throw new IllegalStateException("cannot write the bundle as JSON", e);
         }
     }
 
@@ -110,7 +110,7 @@ public record Bundle(
         LedgerState state = read.state();
         if (!HexFormat.of().formatHex(state.hash()).equals(read.ledgerHash)
                 || !state.keys().stream().map(Key::of).toList().equals(read.keys)) {
-            throw new IllegalArgumentException("its ledger is not the one that it describes");
+            throw new IllegalArgumentException("its ledger does not match its description");
         }
         return read;
     }

@@ -31,7 +31,7 @@ public final class SealedFile {
     /** @throws IllegalArgumentException if the key is not sealed, since it may still sign here */
     public static SealedFile of(KeyState key) {
         if (!key.sealed()) {
-            throw new IllegalArgumentException("only a sealed key's mark leaves");
+            throw new IllegalArgumentException("only the mark of a sealed key can be exported");
         }
         HeightRoundStep mark = key.mark();
         return mark.height() == 0
@@ -65,7 +65,7 @@ public final class SealedFile {
 
     private PrivValidatorStateFile stateFile(Optional<ByteString> signature) {
         if (signature.isPresent() != signBytes.isPresent()) {
-            throw new IllegalArgumentException("sign bytes and their signature leave together");
+            throw new IllegalArgumentException("sign bytes and their signature must be exported together");
         }
         Optional<PrivValidatorStateFile.Signed> last =
                 signature.map(bytes -> new PrivValidatorStateFile.Signed(signBytes.orElseThrow(), bytes));

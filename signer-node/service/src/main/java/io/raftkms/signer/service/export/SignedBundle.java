@@ -24,7 +24,7 @@ public final class SignedBundle {
      */
     public static Bundle verify(byte[] file, X509Certificate ca) {
         if (file.length > MAX_BYTES) {
-            throw new IllegalArgumentException("it is not a bundle, which has at most " + MAX_BYTES + " bytes");
+            throw new IllegalArgumentException("it is not a bundle: it is larger than " + MAX_BYTES + " bytes");
         }
         SignedStatement signed = SignedStatement.open(file, "a bundle");
         Bundle bundle = Bundle.decode(signed.statement());

@@ -62,7 +62,7 @@ public final class SignedStatement {
         try {
             file.writeBytes(Json.STRICT.writeValueAsBytes(seal));
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a signature has no JSON", e);
+            throw new IllegalStateException("cannot write the signature as JSON", e);
         }
         file.write('\n');
         return file.toByteArray();
@@ -77,7 +77,7 @@ public final class SignedStatement {
     public static SignedStatement open(byte[] lines, String kind) {
         int end = indexOf(lines, '\n');
         if (end < 0) {
-            throw new IllegalArgumentException("it is not " + kind + ", which has two lines");
+            throw new IllegalArgumentException("it is not " + kind + ": expected two lines");
         }
         byte[] statement = Arrays.copyOf(lines, end);
         return new SignedStatement(statement, signerOf(statement, Arrays.copyOfRange(lines, end + 1, lines.length)));
@@ -101,7 +101,7 @@ public final class SignedStatement {
             signature.initVerify(certificate);
             signature.update(statement);
             if (!signature.verify(seal.signature)) {
-                throw new IllegalArgumentException("its signature is not of these bytes: it was changed");
+                throw new IllegalArgumentException("its signature does not match its content: it was changed");
             }
             return certificate;
         } catch (IOException | GeneralSecurityException | NullPointerException e) {
@@ -122,8 +122,8 @@ public final class SignedStatement {
                         .filter(member -> member.toString().equals(memberId))
                         .isPresent();
         if (!names) {
-            throw new IllegalArgumentException("it was signed by " + signer.getSubjectX500Principal() + ", but says "
-                    + memberId + " of cluster " + clusterId);
+            throw new IllegalArgumentException("it was signed by " + signer.getSubjectX500Principal()
+                    + ", but claims to be from " + memberId + " of cluster " + clusterId);
         }
         try {
             PKIXParameters parameters = new PKIXParameters(
@@ -143,7 +143,7 @@ public final class SignedStatement {
             case "EC" -> "SHA256withECDSA";
             case "RSA" -> "SHA256withRSA";
             case "Ed25519", "EdDSA" -> "Ed25519";
-            default -> throw new GeneralSecurityException("no signatures by " + key.getAlgorithm() + " keys");
+            default -> throw new GeneralSecurityException(key.getAlgorithm() + " keys are not supported for signing");
         };
     }
 

@@ -142,7 +142,8 @@ public final class KeyReceiver {
     private PushedKeys.Writer writer() throws KeyFaultException {
         if (keyless || !member.group().isVoterWithKeys(member.self())) {
             throw new KeyFaultException(
-                    MessageCode.KEY_NOT_STORED, "only a voter that is no witness stores keys, and this member is none");
+                    MessageCode.KEY_NOT_STORED,
+                            "this member does not store keys, because it is a witness or is not a voter");
         }
         return store.writer();
     }
@@ -163,11 +164,12 @@ public final class KeyReceiver {
             if ((chain.threshold() == null) != (gift.threshold() == null)) {
                 throw refusal(
                         gift,
-                        "chain " + chain.id() + " uses it " + (chain.threshold() == null ? "whole" : "in shares"));
+                        "chain " + chain.id() + " uses it " + (chain.threshold() == null ? "whole" :
+                                "as a threshold key"));
             }
         }
         if (gift.secret() == null && using.isEmpty()) {
-            throw refusal(gift, "this member knows no chain that uses it yet");
+            throw refusal(gift, "this member does not know of a chain that uses it yet");
         }
     }
 
@@ -198,9 +200,8 @@ public final class KeyReceiver {
         if (!same) {
             throw refusal(
                     gift,
-                    held.place() + " has "
-                            + (held.threshold() == null ? "the whole key" : "another share, or waits for a repair")
-                            + ", and is never overwritten");
+                    held.place() + " already holds " + (held.threshold() == null ? "the whole key" :
+                                    "a different share or is waiting for a repair") + ", and is never overwritten");
         }
         return false;
     }
@@ -278,7 +279,7 @@ public final class KeyReceiver {
                         .orElseGet(() -> {
                             boolean inFile = own.traits().equals(KeyTraits.IN_MEMORY);
                             String place = inFile
-                                    ? "a key file of its configuration"
+                                    ? "a configured key file"
                                     : own.traits().place();
                             return new KeyHolding(address, place, inFile, null, 0, List.of(), null, null);
                         }));

@@ -186,7 +186,7 @@ public final class KeySender {
         if (!request.deliveries().stream().allMatch(delivery -> defined.keySet().containsAll(delivery.defined()))) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "a key that was to be sent belongs to no defined chain",
+                    "one of the keys to send does not belong to a defined chain",
                     "Run this command again.");
         }
         List<CompletableFuture<List<String>>> outcomes = new ArrayList<>();
@@ -228,7 +228,7 @@ public final class KeySender {
                 .filter(one -> one.id().toString().equals(delivery.member()))
                 .findFirst();
         if (receiver.isEmpty()) {
-            return CompletableFuture.completedFuture(List.of(delivery.member() + " is no voter with keys"));
+            return CompletableFuture.completedFuture(List.of(delivery.member() + " is not a voter with keys"));
         }
         String name = receiver.get().id().name();
         List<String> problems = new CopyOnWriteArrayList<>();
@@ -237,7 +237,7 @@ public final class KeySender {
             GivenKeys part = new GivenKeys(gifts.subList(from, Math.min(from + GivenKeys.MOST, gifts.size())));
             sent = sent.thenCompose(before -> give(receiver.get(), String.valueOf(delivery.fingerprint()), part))
                     .thenAccept(taken -> Objects.requireNonNullElse(taken.refusals(), List.of("it is starting"))
-                            .forEach(why -> problems.add(name + " refuses: " + why)));
+                            .forEach(why -> problems.add(name + " refused: " + why)));
         }
         return sent.handleAsync(
                 (done, failure) -> {
@@ -259,8 +259,7 @@ public final class KeySender {
     static String undelivered(String name, Throwable failure) {
         for (Throwable inner = failure; inner != null; inner = inner.getCause()) {
             if (inner instanceof SSLException || inner instanceof CertificateException) {
-                return name + " has shown a certificate that is not the confirmed one, or TLS has failed: "
-                        + cause(failure);
+                return name + " presented a certificate other than the confirmed one, or TLS failed: " + cause(failure);
             }
         }
         return name + " is unreachable: " + cause(failure);
@@ -298,8 +297,8 @@ public final class KeySender {
                 || holders().stream().noneMatch(one -> one.id().equals(member.self()))) {
             throw new CommandException(
                     MessageCode.KEY_NOT_STORED,
-                    member.self().name() + " is no voter with keys, so it sends no key",
-                    "Run the command on a voter that is no witness.");
+                    member.self().name() + " cannot send keys, because it is not a voter with keys",
+                    "Run the command on a voter that is not a witness.");
         }
     }
 

@@ -132,7 +132,8 @@ public final class PushedKeys {
                 .read(file, SoftsignKey.formatOf(key.type()), passphraseFile());
         if (!seed.publicKey().equals(key)) {
             seed.destroy();
-            throw new KeyFaultException(MessageCode.KEY_DAMAGED, file + " has another key than its name says");
+            throw new KeyFaultException(MessageCode.KEY_DAMAGED,
+                    "the key in " + file + " does not match the file name");
         }
         return seed;
     }
@@ -277,7 +278,8 @@ public final class PushedKeys {
                 if (++count > MOST_FILES) {
                     throw new KeyFaultException(
                             MessageCode.FILE_NOT_WRITTEN,
-                            file.getParent() + " has " + MOST_FILES + " files; move unused keys out of it");
+                            file.getParent() + " already contains " + MOST_FILES
+                                    + " files; move unused keys out of it");
                 }
                 if (!Files.isDirectory(file.getParent())) {
                     DurableFiles.createDirectory(file.getParent());
@@ -313,17 +315,17 @@ public final class PushedKeys {
                 boolean damagedPush = e.fault() == MessageCode.KEY_DAMAGED && stored.contains(file);
                 if (e.fault() != MessageCode.KEY_MISSING && !damagedPush) {
                     throw new KeyFaultException(
-                            e.fault(), e.getMessage() + "; it may be encrypted, so this member stores no plain key");
+                            e.fault(), e.getMessage()
+                                    + "; it may be encrypted, so this member will not store an unencrypted key");
                 }
             }
         }
         if (encrypted.isPresent()) {
             throw new KeyFaultException(
                     MessageCode.KEY_PASSPHRASE_MISSING,
-                    encrypted.get()
-                            + " is encrypted or has a passphrase, so this member stores no plain key. Set passphrase_file under"
-                            + " [pushed_keys] in " + now.file() + " and run raftkms reload, or give its service the"
-                            + " credential " + CREDENTIAL);
+                    encrypted.get() + " is encrypted or has a passphrase, so this member will not store an"
+                            + " unencrypted key. Set passphrase_file under [pushed_keys] in " + now.file()
+                            + " and run raftkms reload, or give its service the credential " + CREDENTIAL);
         }
     }
 

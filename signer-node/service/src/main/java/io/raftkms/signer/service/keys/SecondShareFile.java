@@ -54,13 +54,13 @@ public record SecondShareFile(ConsensusPublicKey key, Path first, Path second) {
     }
 
     private String detail() {
-        return second + " is a second share file of key " + ConsensusAddress.of(key)
+        return second + " is a second share file for key " + ConsensusAddress.of(key)
                 + ". It is refused and never refreshed: all chains of the key use " + first;
     }
 
     private String toDo() {
-        return "name these chains in one [[providers.threshold]], move the other file away, and reload. Shred that file"
-                + " when the status shows that the shares fit";
+        return "list these chains in one [[providers.threshold]] table, move the second file away, and reload."
+                + " Shred that file once the status shows that the shares match";
     }
 
     /** A symbolic link follows a refresh. A hard link does not, so it counts as another file. */

@@ -143,7 +143,7 @@ public final class Candidacy {
                 LOG.warn(
                         "this member stands for election although {}: {}",
                         reasons(),
-                        needed ? "the leader signs with fewer keys" : "no other member leads");
+                        needed ? "the leader can sign with fewer keys" : "no other member leads");
             } else {
                 LOG.info("this member does not stand for election: {}", reasons());
             }
@@ -158,7 +158,7 @@ public final class Candidacy {
         String why = "it was elected although " + reasons() + "; "
                 + successor
                         .map(better -> better.name() + " takes over as soon as it is up to date")
-                        .orElse("no other member that answers could lead and signs with as many keys");
+                        .orElse("no other reachable member can both lead and sign with as many keys");
         if (!why.equals(whyLeader)) {
             whyLeader = why;
             LOG.warn("this member leads: {}", why);

@@ -105,7 +105,7 @@ public final class DiskWatch {
     public void start(ScheduledExecutorService checks, ScheduledExecutorService ticks) {
         PeriodicCheck.runAndStart(checks, SPACE_CHECK_INTERVAL, "the disk space check", this::checkSpace);
         PeriodicCheck.start(checks, LEADERLESS_CHECK_INTERVAL, "the disk space check", this::checkSpaceWithoutLeader);
-        PeriodicCheck.start(ticks, SPEED_CHECK_INTERVAL, "the check of the disk's speed", this::checkSpeed);
+        PeriodicCheck.start(ticks, SPEED_CHECK_INTERVAL, "the disk speed check", this::checkSpeed);
     }
 
     /** The free space, as it is reported; null if it was never read. */
@@ -180,11 +180,10 @@ public final class DiskWatch {
             case OK -> null;
             case LOW -> MessageCode.DISK_SPACE_LOW + " only " + free + " MB are free for the data directory";
             case FLOOR ->
-                MessageCode.DISK_SPACE_FLOOR
-                        + (now.space().roomForFiles()
+                MessageCode.DISK_SPACE_FLOOR + (now.space().roomForFiles()
                                 ? " only " + free + " MB are free for the data directory"
                                 : " no more files can be created in the data directory: no inodes or no space")
-                        + "; this member does not lead while another can";
+                        + "; this member leads only if no other member can";
         };
     }
 
@@ -231,7 +230,7 @@ public final class DiskWatch {
     }
 
     private synchronized String slowWarning() {
-        return MessageCode.DISK_SLOW + " the disk of the data directory is too slow: forcing a log entry took "
-                + slowest.toMillis() + " ms; this member does not lead while another can";
+        return MessageCode.DISK_SLOW + " the disk of the data directory is too slow: fsync of a log entry took "
+                + slowest.toMillis() + " ms; this member leads only if no other member can";
     }
 }

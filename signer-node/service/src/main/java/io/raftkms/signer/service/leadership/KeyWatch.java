@@ -164,7 +164,7 @@ public final class KeyWatch {
             tell(trouble
                     + (othersHaveMore
                             ? "; this member does not stand for election"
-                            : "; no other member can sign with more keys, so this one may lead"));
+                            : "; no other member can sign with more keys, so this member may lead"));
         }
         if (!leads()) {
             return;
@@ -213,11 +213,10 @@ public final class KeyWatch {
     /** @param elsewhere keys with which this leader cannot sign, and the members that could */
     private void lacking(Map<KeyId, List<String>> elsewhere) {
         tellUnsigned(elsewhere.entrySet().stream()
-                .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain "
-                        + one.getKey().chainId() + ": its key works on "
-                        + String.join(", ", one.getValue()) + ", but not on the leader "
-                        + member.self().name() + ", and no member has more of the keys; put the keys of all chains on"
-                        + " one member, better on each")
+                .map(one -> MessageCode.KEYS_APART + " nothing is signed on chain " + one.getKey().chainId()
+                        + ": its key works on " + String.join(", ", one.getValue()) + ", but not on the leader "
+                        + member.self().name() + ", and no member holds more keys than the leader. Put the keys of"
+                        + " all chains on at least one member, preferably on all")
                 .sorted()
                 .toList());
     }

@@ -80,7 +80,7 @@ public final class LeaderPlacement {
 
     private String explain(Counted counted) {
         if (!counted.isEnough()) {
-            return "it was elected; hardly any request came in the last minute";
+            return "it was elected; there were few or no requests in the last minute";
         }
         String share = counted.count() + " of the last minute's " + counted.all() + " requests";
         if (counted.busiest().equals(member.self())) {

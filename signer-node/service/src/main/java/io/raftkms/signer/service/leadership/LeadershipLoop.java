@@ -72,7 +72,7 @@ public final class LeadershipLoop {
                 scheduler.execute(() -> handle(new Event.Precommit()));
             }
         });
-        PeriodicCheck.start(scheduler, TICK, "the check of who should lead", this::tick);
+        PeriodicCheck.start(scheduler, TICK, "the leadership check", this::tick);
     }
 
     /** Another member signs with more of the enrolled keys than this one. */

@@ -118,7 +118,7 @@ public final class NearestMember {
     private static String reason(MemberId nearer, double theirs, double millis) {
         return String.format(
                 Locale.ROOT,
-                "member %s is nearer to the validator node (%.1f ms, from here %.1f ms)",
+                "member %s is nearer to the validator node (%.1f ms, compared with %.1f ms from here)",
                 nearer.name(),
                 theirs,
                 millis);

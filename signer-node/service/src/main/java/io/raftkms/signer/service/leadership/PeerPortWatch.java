@@ -42,13 +42,13 @@ public final class PeerPortWatch {
 
     private void tell(Set<MemberId> uncalled) {
         if (uncalled.isEmpty()) {
-            LOG.info("every voter that answers reaches this member's peer port again");
+            LOG.info("all responding voters can reach this member's peer port again");
             return;
         }
         LOG.warn(
-                "{} cannot reach this member's peer port, so this one does not lead while another can. Open the port to"
-                        + " them, or write this member's address into their raftkms.toml. If it cannot have its address"
-                        + " back: raftkms cluster replace",
+                "{} cannot reach this member's peer port, so this member leads only if no other member can. Open"
+                        + " the port to them, or correct this member's address in their raftkms.toml. If its old"
+                        + " address cannot be restored, use raftkms cluster replace",
                 uncalled.stream().map(MemberId::name).sorted().toList());
     }
 }

@@ -64,7 +64,7 @@ final class AdminSide {
         int port = admin.listenHttp(
                 configuration.http().listen(), configuration.http().isChosen(), "listen in [http]");
         LOG.info(
-                "page: http://{}:{}/, command socket: {}",
+                "web UI: http://{}:{}/, command socket: {}",
                 host,
                 port,
                 configuration.admin().socket());

@@ -264,7 +264,7 @@ final class ChainLoader {
                 return new DefinedKey(
                         id,
                         kept,
-                        kept.map(key -> "the key is only in memory, and is gone after a restart")
+                        kept.map(key -> "the key is only in memory and will be lost on restart")
                                 .or(() -> withOtherType(id.publicKey())));
             } catch (KeyFaultException e) {
                 return new DefinedKey(id, open, Optional.of(sentence(e)));
@@ -286,10 +286,8 @@ final class ChainLoader {
                     .filter(own -> Secp256k1.ofPoint(wanted.type(), own.bytes().toByteArray())
                             .equals(Optional.of(wanted)))
                     .findFirst()
-                    .map(own -> "this member has the chain's key with the type "
-                            + own.type().wireName()
-                            + "; for a device, set algorithm = \""
-                            + wanted.type().wireName()
+                    .map(own -> "this member loaded the chain's key as type " + own.type().wireName()
+                            + "; for a device, set algorithm = \"" + wanted.type().wireName()
                             + "\" in its table under [providers], and reload");
         }
 
@@ -305,7 +303,7 @@ final class ChainLoader {
                 opened.close();
                 throw new KeyFaultException(
                         MessageCode.KEY_DAMAGED,
-                        pushed.name() + " has the key of address " + ConsensusAddress.of(found) + ", not "
+                        pushed.name() + " contains the key with address " + ConsensusAddress.of(found) + ", not "
                                 + ConsensusAddress.of(id.publicKey()),
                         "Move the file away, and push the key again.");
             }
@@ -342,7 +340,7 @@ final class ChainLoader {
                                 key.id().publicKey());
                     }
                 } catch (KeyFaultException e) {
-                    faults.add(node.address() + " is not dialled: " + sentence(e));
+                    faults.add("not connecting to " + node.address() + ": " + sentence(e));
                 }
             }
             return DefinedChain.of(chain, faults.isEmpty() ? null : String.join("; ", faults), noiseIdentity);
@@ -355,7 +353,7 @@ final class ChainLoader {
                     && file.reused().stream().noneMatch(key -> key.identity().equals(node.secretKey()))) {
                 throw new KeyFaultException(
                         MessageCode.KEY_REUSED,
-                        node.secretKey() + " holds a consensus key; connections need a key of their own",
+                        node.secretKey() + " holds a consensus key; connections need a separate identity key",
                         "Move the file away, and reload this member.");
             }
             return identity;
@@ -371,13 +369,14 @@ final class ChainLoader {
                 if (!named.publicKey().equals(key.publicKey())) {
                     throw new KeyFaultException(
                             MessageCode.CONFIGURATION_CONFLICT,
-                            "raftkms.toml gives this node another key than the cluster's definition");
+                            "raftkms.toml and the cluster's definition specify different keys for this node");
                 }
             }
             if (!mayShare) {
                 throw new KeyFaultException(
                         MessageCode.CONFIGURATION_KEY_NOT_SHARED,
-                        "raftkms.toml adds a second node with the same key, and the definition lacks shared_key");
+                        "raftkms.toml adds a second node with the same key, but the definition does not set"
+                                + " shared_key");
             }
         }
     }

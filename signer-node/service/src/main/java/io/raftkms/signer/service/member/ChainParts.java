@@ -24,11 +24,11 @@ record ChainParts(
     void watch(Startup startup, ClusterParts cluster) {
         Duration pause = CommitWatch.CHECK_INTERVAL;
         // On a thread of its own: a node that hangs must not delay any other check.
-        PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the comparison of commits", () -> {
+        PeriodicCheck.start(startup.open().addScheduler("commit-watch"), pause, "the commit check", () -> {
             votingShare.check();
             commits.check();
         });
-        PeriodicCheck.start(cluster.checks(), pause, "the watch for proposals", proposals::check);
+        PeriodicCheck.start(cluster.checks(), pause, "the proposal check", proposals::check);
         PeriodicCheck.start(
                 cluster.checks(), MarkConfirmations.CHECK_INTERVAL, "the confirmation of marks", confirmations::check);
     }

@@ -122,7 +122,7 @@ final class ChainUpdates implements AutoCloseable {
         opened.forEach(key -> key.selfTest(LoadedChains.SELF_TEST));
         wipeUnusedSecrets();
 
-        exchanged.gone().forEach(link -> LOG.info("ended link {}", link));
+        exchanged.gone().forEach(link -> LOG.info("removed link {}", link));
         exchanged.fresh().forEach(link -> LOG.info("new link {}", link.id()));
         Set<DefinedChain> told = Set.copyOf(before.facts());
         next.facts().stream().filter(chain -> !told.contains(chain)).forEach(ChainUpdates::logFault);
@@ -160,7 +160,7 @@ final class ChainUpdates implements AutoCloseable {
         try {
             links.end(gone).get(LINKS_END_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("a link did not end in time: {}", PlainCause.of(e));
+            LOG.warn("a link did not close in time: {}", PlainCause.of(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -80,8 +80,8 @@ final class ClockWatch {
         CommandException why = new CommandException(
                 MessageCode.TLS_NOT_YET_VALID,
                 "this host's clock shows " + clock.instant().truncatedTo(ChronoUnit.SECONDS)
-                        + ", and this member's certificate is valid from " + from.get()
-                        + ": waiting until the clock is right; check NTP");
+                        + ", but this member's certificate is valid from " + from.get()
+                        + ": waiting until the clock is correct; check NTP");
         Vertx vertx = AdminServer.vertx();
         try (AdminServer admin = AdminServer.notYet(vertx, why)) {
             AdminSide.listen(admin, configuration);
@@ -164,7 +164,7 @@ final class ClockWatch {
         if (now.isPresent() && warning.isEmpty()) {
             LOG.warn("{}", now.get());
         } else if (now.isEmpty() && warning.isPresent()) {
-            LOG.info("the clock agrees with those of the other members again");
+            LOG.info("the clock is in sync with the other members again");
         }
         warning = now;
     }
@@ -174,7 +174,7 @@ final class ClockWatch {
                 + differing.entrySet().stream()
                         .map(one -> String.format(
                                 Locale.ROOT,
-                                "%.1f s %s that of %s",
+                                "%.1f s %s the clock of %s",
                                 Math.abs(one.getValue()) / MILLIS,
                                 one.getValue() > 0 ? "behind" : "ahead of",
                                 one.getKey()))

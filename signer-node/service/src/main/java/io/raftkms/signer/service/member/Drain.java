@@ -20,7 +20,7 @@ final class Drain implements DrainSwitch {
         this.candidacy = candidacy;
         candidacy.setReason(Handicap.DRAINED, mark.isSet());
         if (mark.isSet()) {
-            LOG.warn("this member is drained: it does not stand for election until `raftkms cluster undrain`");
+            LOG.warn("this member is drained: it does not stand for election until you run `raftkms cluster undrain`");
         }
     }
 

@@ -31,7 +31,7 @@ final class HomeOwner implements AutoCloseable {
 
     private HomeOwner(Path data) {
         this.data = data;
-        PeriodicCheck.start(checks, CHECK_INTERVAL, "the check of the files' owner", this::give);
+        PeriodicCheck.start(checks, CHECK_INTERVAL, "the file ownership check", this::give);
     }
 
     /** Warns, and begins, if root runs this member on the home of another user; else empty. */
@@ -41,7 +41,7 @@ final class HomeOwner implements AutoCloseable {
             return Optional.empty();
         }
         LOG.warn(
-                "root runs this member, but its home belongs to {}. Stop it, and start it with: {}",
+                "this member is running as root, but its home directory belongs to {}. Stop it, and start it with: {}",
                 owner,
                 StartLine.of(configuration.file()));
         return Optional.of(new HomeOwner(configuration.dataDirectory()));

@@ -62,7 +62,7 @@ final class LinkIdentities {
     private IdentityKey create(Path file) {
         try (SecretSeed seed = SecretSeed.random(random)) {
             files.create(file, seed);
-            LOG.info("created {}, the identity key of links", file);
+            LOG.info("created {}, the identity key for links", file);
             return IdentityKey.fromSeed(seed.copy());
         } catch (KeyFaultException e) {
             LOG.warn("links over tcp:// use an identity key that changes with every start: {}", e.getMessage());

@@ -67,7 +67,7 @@ record LinkParts(
         RevokedRelays revoked = new RevokedRelays(member, cluster.data(), blocking);
         cluster.calls().serve(PeerCalls.REVOKED_RELAYS, revoked);
         PeriodicCheck.start(
-                cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check of revoked relays", revoked::tellOthers);
+                cluster.checks(), RevokedRelays.CHECK_INTERVAL, "the check for revoked relays", revoked::tellOthers);
         RelayGrants grants =
                 new RelayGrants(revoked::whyBarred, cluster.definitions().accepted());
         RelayedRequests relayed = new RelayedRequests(

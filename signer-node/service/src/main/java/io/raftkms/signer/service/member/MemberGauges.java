@@ -226,7 +226,7 @@ final class MemberGauges {
     void ofRaftSpace(Supplier<RaftSpace> source, ScheduledExecutorService scheduler) {
         AtomicReference<RaftSpace> space = new AtomicReference<>(RaftSpace.NONE);
         PeriodicCheck.startNow(
-                scheduler, SPACE_CHECK_INTERVAL, "the check of the log's size", () -> space.set(source.get()));
+                scheduler, SPACE_CHECK_INTERVAL, "the log size check", () -> space.set(source.get()));
         metrics.gauge(MetricFamily.LOG_SIZE.series(), () -> space.get().logBytes());
         metrics.gauge(MetricFamily.SNAPSHOT_SIZE.series(), () -> space.get().snapshotBytes());
     }

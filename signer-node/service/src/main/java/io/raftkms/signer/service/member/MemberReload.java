@@ -104,8 +104,8 @@ final class MemberReload {
         exchange(loaded.orElseThrow(), changed);
         tls.ifPresent(exchange -> {
             exchange.run();
-            changed.add("TLS: certificate " + certificates.own().serial() + " until "
-                    + certificates.own().until());
+            changed.add(
+                    "TLS: certificate " + certificates.own().serial() + ", valid until " + certificates.own().until());
         });
         if (drills.useSite(next.cluster())) {
             changed.add(drills.site() == null ? "no site" : "site " + drills.site());
@@ -213,10 +213,10 @@ final class MemberReload {
         for (LinkSettings link : fresh) {
             changed.add((ended.remove(link.id()) ? "changed link " : "new link ") + link.id());
         }
-        ended.forEach(link -> changed.add("ended link " + link));
+        ended.forEach(link -> changed.add("removed link " + link));
         warnOfMissingKeys(gone, fresh, changed);
         if (!before.byId().keySet().equals(next.byId().keySet())) {
-            changed.add("keys: " + next.ids().size() + " in all");
+            changed.add("keys: " + next.ids().size() + " in total");
         }
         Map<String, ChainSettings> chains = before.chainsById();
         next.chains().stream()
@@ -251,10 +251,10 @@ final class MemberReload {
                                 .map(ValidatorSettings::chainId))
                 .distinct()
                 .filter(next.definitions()::containsKey)
-                .forEach(id -> changed.add("the tables of chain " + id + ", which the cluster defines: they add only"
-                        + " unix sockets, identity keys, and rpc addresses with a path; raftkms chain set changes the"
-                        + " rest"));
-        next.file().ring().unopened().forEach(fault -> changed.add("without a key: " + ChainLoader.sentence(fault)));
+                .forEach(id -> changed.add("the tables of chain " + id + ": the cluster defines this chain, so"
+                        + " they add only Unix sockets, identity keys, and rpc addresses with a path; use raftkms"
+                        + " chain set for other settings"));
+        next.file().ring().unopened().forEach(fault -> changed.add("key not loaded: " + ChainLoader.sentence(fault)));
     }
 
     /** A mistyped chain id looks like a new chain. The links that ended show which one was meant. */
@@ -266,8 +266,8 @@ final class MemberReload {
             String before = gone.stream()
                     .filter(old -> old.validator().equals(link.name()) && links.isEnrolled(old.chainId()))
                     .findFirst()
-                    .map(old -> "; its node asked for chain " + old.chainId() + " until now, so if the id is mistyped,"
-                            + " correct it and reload again")
+                    .map(old -> "; this node was previously on chain " + old.chainId()
+                            + ", so if the new id is mistyped, correct it and reload again")
                     .orElse("");
             String warning = "chain " + link.chainId() + ", on which the key is not enrolled: nothing is signed for "
                     + link.name() + before;

@@ -83,14 +83,14 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
                     MessageCode.IDENTITY_MISMATCH,
                     "The data directory " + configuration.dataDirectory() + " belongs to member "
                             + identity.member().name() + " of cluster " + identity.clusterId() + ", but "
-                            + configuration.file() + " has no [cluster]: it would run as a cluster of one. Put"
-                            + " [cluster] and its [[cluster.member]] tables back.");
+                            + configuration.file() + " has no [cluster] table, so the member would run alone."
+                            + " Restore the [cluster] and [[cluster.member]] tables.");
         }
         MemberSettings settings =
                 configuration.withSavedMembers().memberSettings(identity.clusterId(), identity.member());
         if (settings.members().size() == 1) {
-            LOG.warn("this is a cluster of one: if this process or its disk fails, nothing is signed. To expand it to"
-                    + " three members, run `raftkms cluster grow`");
+            LOG.warn("this is a single-member cluster: if this process or its disk fails, signing stops. To expand"
+                    + " it to three members, run `raftkms cluster grow`");
         }
         return settings;
     }
@@ -116,8 +116,8 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
     }
 
     void start(ScheduledExecutorService scheduler) {
-        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the question for new members", this::askWithoutLeader);
-        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the check of the membership", this::saveChange);
+        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the check for new members", this::askWithoutLeader);
+        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the membership check", this::saveChange);
     }
 
     /** Where the next start would begin with other members than those of the cluster, because they were not saved. */
@@ -154,7 +154,7 @@ final class Membership implements PeerService<Nothing, NewestMembership> {
     private boolean save(GroupConfiguration group) {
         try {
             saving.save(group.members());
-            LOG.info("the next start begins with these members: {}", group.ids());
+            LOG.info("saved these members for the next start: {}", group.ids());
             return true;
         } catch (IOException e) {
             if (drift.isEmpty()) {

@@ -96,7 +96,7 @@ final class PeerCallHandler implements PeerHandler {
         if (!admitted) {
             refused(
                     MessageCode.RELAY_NOT_ADMITTED,
-                    "A caller names itself relay " + relay.name() + ", but its key is not admitted under that name");
+                    "A caller claims to be relay " + relay.name() + ", but its key is not admitted under that name");
         }
         return admitted;
     }

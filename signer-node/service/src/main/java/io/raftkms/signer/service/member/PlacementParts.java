@@ -38,6 +38,6 @@ record PlacementParts(LeaderPlacement placement, KeyWatch keyWatch, NearestMembe
         nearest.start(cluster.checks());
         keyWatch.start(cluster.checks());
         PeriodicCheck.start(
-                cluster.checks(), ThresholdKeys.CHECK_INTERVAL, "the check of shares", cluster.shares()::check);
+                cluster.checks(), ThresholdKeys.CHECK_INTERVAL, "the key share check", cluster.shares()::check);
     }
 }

@@ -67,7 +67,7 @@ final class QuietCollections {
         try {
             Future<?> unused = scheduler.schedule(() -> collectIn(pause), QUIET_MILLIS, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("a pause begins while the member is closing");
+            LOG.debug("an idle period began while the member was stopping");
         }
     }
 

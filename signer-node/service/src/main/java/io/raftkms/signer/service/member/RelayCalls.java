@@ -180,13 +180,13 @@ final class RelayCalls {
         if (left.toDays() < CertificateWatch.FIRST_WARNING_DAYS) {
             warnings.add(MessageCode.CERTIFICATE_ENDS_SOON + " its certificate "
                     + (left.isNegative() ? "expired" : "expires") + " at " + identity.until()
-                    + "; raftkms cluster relay renew makes a new one");
+                    + "; renew it with raftkms cluster relay renew");
         }
         List<String> withheld = grants.withheld(identity);
         if (!withheld.isEmpty()) {
-            warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others name" : " names")
-                    + " this relay, but its key is not admitted. On the relay's host, raftkms config check with its"
-                    + " relay.toml prints the command that admits the key");
+            warnings.add("chain " + withheld.get(0) + (withheld.size() > 1 ? " and others use" : " uses")
+                    + " this relay, but its key is not admitted. To get the command that admits the key, run"
+                    + " raftkms config check on the relay's host with its relay.toml");
         }
         RelayReport relay = new RelayReport(
                 identity.name(),

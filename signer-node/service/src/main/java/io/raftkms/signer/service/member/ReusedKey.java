@@ -69,12 +69,12 @@ public record ReusedKey(Path identity, Path consensus, Optional<ConsensusPublicK
     public Failure failure() {
         Path fresh = identity.resolveSibling("new-" + identity.getFileName());
         String what = identity.equals(consensus)
-                ? identity + " is named both as a consensus key and as secret_key of a [[validator]]"
-                : identity + ", secret_key of a [[validator]], holds the consensus key of " + consensus;
+                ? identity + " is configured both as a consensus key and as secret_key of a [[validator]]"
+                : identity + ", the secret_key of a [[validator]], contains the same consensus key as " + consensus;
         return Failure.of(
                 MessageCode.KEY_REUSED,
-                what + "; connections need a key of their own: raftkms softsign keygen " + fresh,
-                "Run that command, and write secret_key = \"" + fresh
-                        + "\" in each [[validator]] that has the old one.");
+                what + "; connections need a separate identity key: raftkms softsign keygen " + fresh,
+                "Run that command, and set secret_key = \"" + fresh
+                        + "\" in each [[validator]] that uses the old file.");
     }
 }

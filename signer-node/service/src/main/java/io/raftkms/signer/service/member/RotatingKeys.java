@@ -35,7 +35,7 @@ record RotatingKeys(ShownKeys shown, RotationWatch rotations) implements LinkKey
                 threads,
                 System::nanoTime);
         PeriodicCheck.start(
-                cluster.checks(), RotationWatch.CHECK_INTERVAL, "the watch for key rotations", rotations::check);
+                cluster.checks(), RotationWatch.CHECK_INTERVAL, "the key rotation check", rotations::check);
         return new RotatingKeys(new ShownKeys(member, keys::offer), rotations);
     }
 

@@ -122,7 +122,7 @@ final class SignedHeightsFile implements SignedHeightsRecord {
     }
 
     void start(ScheduledExecutorService scheduler) {
-        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the record of signed heights", this::check);
+        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "recording the signed heights", this::check);
     }
 
     private void raise(KeyState state) {
@@ -135,8 +135,8 @@ final class SignedHeightsFile implements SignedHeightsRecord {
             return;
         }
         LOG.error(
-                "ALARM: data/ is older than {}: the key of chain {} may have signed up to height {}. Its mark is raised to"
-                        + " that",
+                "ALARM: data/ is older than {}: the key of chain {} may have signed up to height {}. Its mark is"
+                        + " raised to that height",
                 SignedHeights.FILE,
                 state.key().chainId(),
                 height.getAsLong());
@@ -149,8 +149,8 @@ final class SignedHeightsFile implements SignedHeightsRecord {
             return;
         }
         LOG.warn(
-                "this home was copied or restored, so the key of chain {} may have signed above its mark {}. It signs"
-                        + " again once the chain has confirmed where it is",
+                "this home was copied or restored, so the key of chain {} may have signed above its mark {}."
+                        + " Signing resumes once the chain's current height is confirmed",
                 state.key().chainId(),
                 state.mark());
         CompletableFuture<Void> unused = member.submit(distrust(state)).thenAccept(outcome -> {
@@ -200,8 +200,8 @@ final class SignedHeightsFile implements SignedHeightsRecord {
             written = Optional.of(next);
             failure = null;
         } catch (IOException e) {
-            String now = SignedHeights.FILE + " cannot be kept in " + home + ": " + e.getMessage()
-                    + ". If data/ is lost, nothing here will know how high this member has signed";
+            String now = "cannot update " + SignedHeights.FILE + " in " + home + ": " + e.getMessage()
+                    + ". If data/ is lost, this member will have no record of the heights that it has signed";
             if (!now.equals(failure)) {
                 LOG.warn("{}", now);
             }

@@ -116,7 +116,7 @@ record SigningParts(
         cluster.member().beforeHandover(guesses::beforeHandover);
         GuessReturns returns = new GuessReturns(cluster.member(), guesses::unused, guesses::mayReturnOfEarlierRun);
         cluster.calls().serve(PeerCalls.RETURN_GUESS, returns);
-        PeriodicCheck.start(cluster.checks(), GuessReturns.CHECK_INTERVAL, "the return of guesses", returns::check);
+        PeriodicCheck.start(cluster.checks(), GuessReturns.CHECK_INTERVAL, "returning unused guesses", returns::check);
         startup.open().onClose(() -> {
             guesses.stop();
             returns.returnAll().join();

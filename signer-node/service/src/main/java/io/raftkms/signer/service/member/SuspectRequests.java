@@ -29,7 +29,8 @@ final class SuspectRequests implements LinkEvents {
     private static final String TWO_AT_ONE_POSITION = "refused to sign twice at one position";
     /** Only the status fills in the path, so the log does not get this. */
     private static final String WHO_ASKED =
-            ": `raftkms audit conflicts -c FILE` names the node that asked; look for a second node with the key";
+            ": `raftkms audit conflicts -c FILE` shows which node sent the request; look for a second node with"
+                    + " the key";
 
     private record Seen(String sentence, long atNanos) {}
 
@@ -55,7 +56,7 @@ final class SuspectRequests implements LinkEvents {
             remember(
                     link.toString(),
                     "refused " + link.validator() + ": "
-                            + why.map(Reason::sentence).orElse("another chain"),
+                            + why.map(Reason::sentence).orElse("the request is for a different chain"),
                     "; correct the chain id in raftkms.toml or the" + " node's address");
         } else if (request instanceof PrivvalRequest.OfChain) {
             last.remove(link.toString());
@@ -78,7 +79,7 @@ final class SuspectRequests implements LinkEvents {
     private void remember(String kind, String sentence, String advice) {
         Seen before = last.put(kind, new Seen(sentence + advice, nanoTime.getAsLong()));
         if (before == null || !isRecent(before)) {
-            LOG.warn("{}; raftkms cluster status says what to do", sentence);
+            LOG.warn("{}; raftkms cluster status shows what to do", sentence);
         }
     }
 

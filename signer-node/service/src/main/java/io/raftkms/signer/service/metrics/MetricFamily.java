@@ -9,17 +9,17 @@ import java.util.Locale;
  * only have chains, members, or a few fixed words as values, so that there are never many series.
  */
 public enum MetricFamily {
-    CLUSTER_HEALTHY(MetricType.GAUGE, "raftkms_cluster_healthy", "1 if the cluster is healthy, as this member sees it"),
+    CLUSTER_HEALTHY(MetricType.GAUGE, "raftkms_cluster_healthy", "1 if this member considers the cluster healthy"),
     CHAIN_STATE(
             MetricType.GAUGE,
             "raftkms_chain_state",
-            "1 for the present state of each chain, as in `cluster status`",
+            "1 for the current state of each chain, as shown by `cluster status`",
             "chain",
             "state"),
     LAST_SIGNED_HEIGHT(
             MetricType.GAUGE,
             "raftkms_last_signed_height",
-            "Height of the last vote or proposal that was reserved for signing; 0 before the first",
+            "Height of the last vote or proposal reserved for signing; 0 if there is none yet",
             "chain"),
     LAST_SIGNED_ROUND(
             MetricType.GAUGE, "raftkms_last_signed_round", "Round of the last reserved vote or proposal", "chain"),
@@ -31,7 +31,7 @@ public enum MetricFamily {
     REQUESTS(
             MetricType.COUNTER,
             "raftkms_requests_total",
-            "Requests of validator nodes on this member's links, by how they ended",
+            "Requests from validator nodes on this member's links, by outcome",
             "chain",
             "validator",
             "kind",
@@ -39,104 +39,106 @@ public enum MetricFamily {
     UNSIGNED(
             MetricType.COUNTER,
             "raftkms_unsigned_total",
-            "Requests on this member's links that were refused or got no answer, by the code of the reason",
+            "Requests on this member's links that were refused or got no answer, by reason code",
             "chain",
             "code"),
-    REQUESTS_HELD(MetricType.GAUGE, "raftkms_requests_held", "Requests that wait for their answer now"),
+    REQUESTS_HELD(MetricType.GAUGE, "raftkms_requests_held", "Requests currently waiting for an answer"),
     REFUSALS(
             MetricType.COUNTER,
             "raftkms_refusals_total",
-            "Votes and proposals that the double-sign rule refused while this member led",
+            "Votes and proposals refused by the double-sign rule while this member was the leader",
             "reason"),
     GUESSES(
             MetricType.COUNTER,
             "raftkms_guesses_total",
-            "Votes that the leader reserved before the node asked for them, by what the node asked for: right, late (right,"
-                    + " but the reservation was not committed yet) or wrong",
+            "Votes that the leader reserved in advance, by result: right, wrong, or late (right, but not yet"
+                    + " committed when the node asked)",
             "chain",
             "result"),
     WRONG_CHAIN(
             MetricType.COUNTER,
             "raftkms_wrong_chain_total",
-            "Requests of validator nodes for another chain than that of their link"),
+            "Requests whose chain id did not match the chain configured for the link"),
     SIGNATURE_SECONDS(
             MetricType.HISTOGRAM,
             "raftkms_signature_seconds",
-            "Time from a whole request to its signature",
+            "Time from receiving a complete request to producing its signature",
             "chain",
             "kind"),
     SIGN_SECONDS(
             MetricType.SUMMARY,
             "raftkms_sign_seconds",
-            "The same times as raftkms_signature_seconds, as quantiles of the last five minutes",
+            "Signing latency, as in raftkms_signature_seconds, but as quantiles over the last five minutes",
             "chain",
             "kind"),
     PHASE_SECONDS(
             MetricType.HISTOGRAM,
             "raftkms_phase_seconds",
-            "Time of each phase of a signature; fsync is a part of replicate",
+            "Duration of each signing phase; the replicate phase includes fsync",
             "phase"),
     COMMITS(
             MetricType.COUNTER,
             "raftkms_commits_total",
-            "Blocks that the chain committed, by what became of this cluster's precommit",
+            "Blocks committed by the chain, by the outcome of this cluster's precommit",
             "chain",
             "result"),
-    LEADER(MetricType.GAUGE, "raftkms_leader", "1 if this member leads"),
+    LEADER(MetricType.GAUGE, "raftkms_leader", "1 if this member is the leader"),
     TERM(MetricType.GAUGE, "raftkms_term", "Raft term"),
     LEADER_HEARD(
             MetricType.GAUGE,
             "raftkms_leader_heard_seconds",
-            "Time since the leader was last heard; on the leader, since a majority last answered"),
-    LEADER_CHANGES(MetricType.COUNTER, "raftkms_leader_changes_total", "Leaderships that this member has seen begin"),
+            "Time since the last message from the leader; on the leader, time since a majority last answered"),
+    LEADER_CHANGES(MetricType.COUNTER, "raftkms_leader_changes_total", "Leader changes seen by this member"),
     LEADERLESS(
             MetricType.COUNTER,
             "raftkms_leaderless_seconds_total",
-            "Time during which this member knew no live leader"),
-    DRAINED(MetricType.GAUGE, "raftkms_drained", "1 if this member is drained, so that it does not lead"),
+            "Total time this member has spent without a live leader"),
+    DRAINED(MetricType.GAUGE, "raftkms_drained", "1 if this member is drained and therefore does not lead"),
     FAILURES_TOLERATED(
             MetricType.GAUGE,
             "raftkms_failures_tolerated",
-            "On the leader of several members: voters that can fail now, so that a majority and enough keys or shares remain"),
+            "Number of voters that can fail now without stopping signing; reported only by the leader of a"
+                    + " multi-member cluster"),
     MEMBER_LAG(
             MetricType.GAUGE,
             "raftkms_member_lag_entries",
-            "On the leader: committed log entries that another member lacks",
+            "Committed log entries that a member is missing; reported only by the leader",
             "member"),
     MEMBER_HEARD(
             MetricType.GAUGE,
             "raftkms_member_heard_seconds",
-            "On the leader: time since another member last answered",
+            "Time since a member last answered; reported only by the leader",
             "member"),
     COMMIT_INDEX(
             MetricType.GAUGE,
             "raftkms_commit_index",
-            "Highest log entry that is known to be committed; -1 while Raft does not run"),
+            "Index of the last log entry known to be committed; -1 if Raft is not running"),
     APPLIED_INDEX(
             MetricType.GAUGE,
             "raftkms_applied_index",
-            "Highest log entry that this member has applied; -1 while Raft does not run"),
+            "Index of the last log entry applied by this member; -1 if Raft is not running"),
     LINKS(MetricType.GAUGE, "raftkms_links", "Links to validator nodes"),
-    LINKS_ADMITTED(MetricType.GAUGE, "raftkms_links_admitted", "Links on which a validator node asks this member"),
+    LINKS_ADMITTED(MetricType.GAUGE, "raftkms_links_admitted",
+            "Links that a validator node is using to send requests to this member"),
     LINKS_BY_STATE(
             MetricType.GAUGE, "raftkms_links_by_state", "Links to validator nodes in each state", "chain", "state"),
     LINK_ERRORS(
             MetricType.GAUGE,
             "raftkms_link_errors",
-            "Links without a connection, by the code of their last error",
+            "Disconnected links, by the code of their last error",
             "chain",
             "code"),
     ENROLLED_KEYS(MetricType.GAUGE, "raftkms_enrolled_keys", "Enrolled keys"),
     KEY_HEIGHT(
             MetricType.GAUGE,
             "raftkms_key_height",
-            "Height of the key's mark; 0 if the key is not enrolled",
+            "Height of the key's high-water mark; 0 if the key is not enrolled",
             "chain",
             "address"),
     KEY_ENROLLED(
             MetricType.GAUGE,
             "raftkms_key_enrolled",
-            "1 if the key of this member's configuration is enrolled on the chain",
+            "1 if the key configured on this member is enrolled on the chain",
             "chain",
             "address"),
     KEY_PAUSED(MetricType.GAUGE, "raftkms_key_paused", "1 if the key is paused", "chain", "address"),
@@ -144,27 +146,28 @@ public enum MetricFamily {
     SHARES_THRESHOLD(
             MetricType.GAUGE,
             "raftkms_shares_threshold",
-            "Shares that a signature with this threshold key needs",
+            "Number of shares needed to sign with this threshold key",
             "address"),
     SHARES_FITTING(
             MetricType.GAUGE,
             "raftkms_shares_fitting",
-            "Members that answer with a share that fits this member's, itself included; 0 if it has no share",
+            "Reachable members, including this one, whose share matches this member's share; 0 if this member has"
+                    + " no share",
             "address"),
     SHARES_UNFINISHED(
             MetricType.GAUGE,
             "raftkms_shares_unfinished",
-            "1 while this member has shares of several generations, because a resharing is not finished",
+            "1 if this member holds shares from several generations because a resharing is unfinished",
             "address"),
     SHARES_FORMER_HOLDERS(
             MetricType.GAUGE,
             "raftkms_shares_former_holders",
-            "Removed members whose shares still fit a share of this member",
+            "Removed members whose shares still match a share held by this member",
             "address"),
     SHARES_UNSAVED(
             MetricType.GAUGE,
             "raftkms_shares_unsaved",
-            "1 while this member's share file is gone or damaged, and cannot be written back",
+            "1 if this member's share file is missing or damaged and cannot be rewritten",
             "address"),
     DISK_FREE(
             MetricType.GAUGE,
@@ -173,42 +176,43 @@ public enum MetricFamily {
     DISK_AT_FLOOR(
             MetricType.GAUGE,
             "raftkms_disk_at_floor",
-            "1 if so little space is left that this member does not lead while another can"),
+            "1 if free space is so low that this member leads only if no other member can"),
     LOG_SIZE(
             MetricType.GAUGE,
             "raftkms_log_bytes",
-            "Size of the Raft log, with the space allocated for its next entries"),
+            "Size of the Raft log, including preallocated space"),
     SNAPSHOT_SIZE(MetricType.GAUGE, "raftkms_snapshot_bytes", "Size of the snapshots"),
     CERTIFICATE_LEFT(
             MetricType.GAUGE,
             "raftkms_certificate_seconds_left",
-            "Time until this member's certificate expires; negative afterwards"),
+            "Time until this member's certificate expires; negative if it has expired"),
     CA_LEFT(
             MetricType.GAUGE,
             "raftkms_ca_seconds_left",
-            "Time until the CA's certificate expires; negative afterwards"),
-    AUDIT_SEQ(MetricType.GAUGE, "raftkms_audit_seq", "Number of the last durable line of the audit"),
-    AUDIT_WAITING(MetricType.GAUGE, "raftkms_audit_waiting", "Events that wait to be written to the audit"),
-    AUDIT_LOST(MetricType.COUNTER, "raftkms_audit_lost_total", "Events that are missing from the audit"),
+            "Time until the CA's certificate expires; negative if it has expired"),
+    AUDIT_SEQ(MetricType.GAUGE, "raftkms_audit_seq", "Sequence number of the last fsynced line in the audit log"),
+    AUDIT_WAITING(MetricType.GAUGE, "raftkms_audit_waiting", "Events waiting to be written to the audit log"),
+    AUDIT_LOST(MetricType.COUNTER, "raftkms_audit_lost_total", "Events missing from the audit log"),
     AUDIT_FAILURES(
             MetricType.COUNTER,
             "raftkms_audit_failures_total",
-            "Failed writes of the audit, and internal errors in it"),
-    CONFLICTS(MetricType.COUNTER, "raftkms_conflicts_total", "Conflicting requests in the audit"),
+            "Write failures and internal errors in the audit log"),
+    CONFLICTS(MetricType.COUNTER, "raftkms_conflicts_total", "Conflicting requests recorded in the audit log"),
     BUILD_INFO(
             MetricType.GAUGE,
             "raftkms_build_info",
-            "Always 1; its labels are the program's version and its runtime, native or jvm",
+            "Always 1; the labels give the raftkms version and the runtime (native or jvm)",
             "version",
             "runtime"),
-    PROCESS_START(MetricType.GAUGE, "process_start_time_seconds", "When this process started, in seconds since 1970"),
-    CLOCK(MetricType.GAUGE, "raftkms_time_seconds", "This member's clock, in seconds since 1970"),
+    PROCESS_START(MetricType.GAUGE, "process_start_time_seconds",
+            "Start time of the process, in seconds since the Unix epoch"),
+    CLOCK(MetricType.GAUGE, "raftkms_time_seconds", "Current time on this member, in seconds since the Unix epoch"),
 
     // Members count the same requests, so a relay has names of its own: a sum over all processes counts nothing twice.
     RELAY_REQUESTS(
             MetricType.COUNTER,
             "raftkms_relay_requests_total",
-            "Requests of validator nodes, by how they ended",
+            "Requests from validator nodes, by outcome",
             "chain",
             "validator",
             "kind",
@@ -216,30 +220,32 @@ public enum MetricFamily {
     RELAY_UNSIGNED(
             MetricType.COUNTER,
             "raftkms_relay_unsigned_total",
-            "Requests that were refused or got no answer, by the code of the reason",
+            "Requests that were refused or got no answer, by reason code",
             "chain",
             "code"),
     RELAY_SIGNATURE_SECONDS(
             MetricType.HISTOGRAM,
             "raftkms_relay_signature_seconds",
-            "Time from a whole request to its signature, as the node feels it",
+            "Time from receiving a complete request to returning its signature to the node",
             "chain",
             "kind"),
     RELAY_SECOND_ASKS(
-            MetricType.COUNTER, "raftkms_relay_second_asks_total", "Requests for which more than one member was asked"),
-    RELAY_READY(MetricType.GAUGE, "raftkms_relay_ready", "1 if `/readyz` answers 200"),
+            MetricType.COUNTER, "raftkms_relay_second_asks_total",
+                    "Requests that the relay sent to more than one member"),
+    RELAY_READY(MetricType.GAUGE, "raftkms_relay_ready", "1 if `/readyz` returns 200"),
     RELAY_CLUSTER_READY(
-            MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if a member that has a leader answers the relay"),
+            MetricType.GAUGE, "raftkms_relay_cluster_ready", "1 if the relay can reach a member that has a leader"),
     RELAY_CHAIN_NOT_READY(
             MetricType.GAUGE,
             "raftkms_relay_chain_not_ready",
-            "1 for each chain whose votes would not be signed, with the code of the reason",
+            "1 for each chain whose votes cannot currently be signed, with the reason code",
             "chain",
             "code"),
-    RELAY_MEMBERS(MetricType.GAUGE, "raftkms_relay_members_answering", "Members that answer the relay"),
+    RELAY_MEMBERS(MetricType.GAUGE, "raftkms_relay_members_answering", "Members that the relay can reach"),
     RELAY_LINKS(MetricType.GAUGE, "raftkms_relay_links", "Links to validator nodes"),
     RELAY_LINKS_ADMITTED(
-            MetricType.GAUGE, "raftkms_relay_links_admitted", "Links on which a validator node asks the relay"),
+            MetricType.GAUGE, "raftkms_relay_links_admitted",
+                    "Links that a validator node is using to send requests to the relay"),
     RELAY_LINKS_BY_STATE(
             MetricType.GAUGE,
             "raftkms_relay_links_by_state",
@@ -249,13 +255,13 @@ public enum MetricFamily {
     RELAY_LINK_ERRORS(
             MetricType.GAUGE,
             "raftkms_relay_link_errors",
-            "Links without a connection, by the code of their last error",
+            "Disconnected links, by the code of their last error",
             "chain",
             "code"),
     RELAY_CERTIFICATE_LEFT(
             MetricType.GAUGE,
             "raftkms_relay_certificate_seconds_left",
-            "Time until the relay's certificate expires; negative afterwards");
+            "Time until the relay's certificate expires; negative if it has expired");
 
     /** Types of Prometheus. */
     public enum MetricType {

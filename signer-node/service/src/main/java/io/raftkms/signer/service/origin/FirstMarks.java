@@ -34,11 +34,12 @@ public final class FirstMarks {
 
     /** How a key gets its first mark if the home demands nothing else; the command's options follow. */
     public static final String IMPORT =
-            "add the stopped signer's state file to this command, or use state init for a new key: raftkms state import";
+            "for a new key, use state init; otherwise add the stopped signer's state file to this command: raftkms"
+                    + " state import";
 
     /** How to choose a first mark without a state file. A margin above the newest block could keep a chain halted. */
     public static final String ABOVE =
-            "with the height of the chain's newest block as H, at least three blocks after the last signer was stopped";
+            "where H is the chain's latest height, at least three blocks after the last signer was stopped";
 
     /** Advice for a key that has signed before, when no file says up to which height. */
     public static final String WITHOUT_STATE_FILE = "raftkms state init --height H, " + ABOVE;
@@ -72,21 +73,21 @@ public final class FirstMarks {
     public String command(KeyId key) {
         String chain = " -c FILE --chain-id " + key.chainId();
         if (unreadable.isPresent()) {
-            return "mend " + unreadable.get();
+            return "fix this first: " + unreadable.get();
         }
         if (madeFor(key, HomeOrigin.RECOVER)) {
-            return "raftkms state recover -c FILE recovery.json, with the file that cluster recover wrote beside the"
-                    + " homes";
+            return "raftkms state recover -c FILE recovery.json, using the file that cluster recover wrote next to"
+                    + " the home directories";
         }
         if (madeFor(key, HomeOrigin.GROW)) {
-            return "raftkms state import" + chain + " state/"
-                    + stateFile(
-                            key.chainId(), ConsensusAddress.of(key.publicKey()).hex()) + ".json"
-                    + ", with the directory state that cluster grow wrote beside the homes";
+            return "raftkms state import" + chain + " state/" + stateFile(
+                            key.chainId(), ConsensusAddress.of(key.publicKey()).hex())
+                    + ".json, using the state directory that cluster grow wrote next to the home directories";
         }
         if (isHandedOver(key)) {
-            return "stop this member for good, because the key was handed to another signer or cluster. To take it back,"
-                    + " stop that one, and import its newest state file: raftkms state import" + chain;
+            return "stop this member permanently, because the key was handed to another signer or cluster. To take"
+                    + " the key back, stop that signer and import its newest state file: raftkms state import"
+                    + chain;
         }
         return signedUpTo(key).isPresent() ? "raftkms state init" + chain + " --height H, " + ABOVE : IMPORT + chain;
     }
@@ -169,16 +170,17 @@ public final class FirstMarks {
         unreadable.ifPresent(why -> {
             throw new CommandException(
                     MessageCode.ENROLMENT_ELSEWHERE,
-                    why + ", so it is not known where the key's mark must come from",
-                    "mend the file, or copy " + HomeOrigin.FILE + " from the home of another member");
+                    why + ", so raftkms cannot tell where to get the key's mark",
+                    "fix the file, or copy " + HomeOrigin.FILE + " from the home directory of another member");
         });
     }
 
     private CommandException handedOver(KeyId key) {
         return new CommandException(
                 MessageCode.ENROLMENT_ELSEWHERE,
-                "the key of chain " + key.chainId() + " has signed in another cluster, from which "
-                        + origin.orElseThrow().madeBy() + " made this one: any other mark can be too low",
+                "the key of chain " + key.chainId() + " has signed in an earlier cluster, from which "
+                        + origin.orElseThrow().madeBy()
+                        + " created this cluster: a mark from any other source could be too low",
                 "run " + command(key));
     }
 
@@ -198,8 +200,8 @@ public final class FirstMarks {
             throw new CommandException(
                     MessageCode.ENROLMENT_ELSEWHERE,
                     "this member may have signed on chain " + key.chainId() + " up to height " + height.getAsLong()
-                            + " before it lost its data (" + SignedHeights.FILE + "): from height " + (closed + 1)
-                            + " on, it would sign again",
+                            + " before it lost its data (" + SignedHeights.FILE + "): starting at height "
+                            + (closed + 1) + ", it could double-sign",
                     "run " + command(key));
         }
     }

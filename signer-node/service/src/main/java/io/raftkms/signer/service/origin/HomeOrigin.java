@@ -54,7 +54,7 @@ public record HomeOrigin(int format, String note, String madeBy, String clusterI
         try {
             return Json.LENIENT.writerWithDefaultPrettyPrinter().writeValueAsString(content) + "\n";
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("no JSON of " + content, e);
+            throw new IllegalStateException("cannot write " + content + " as JSON", e);
         }
     }
 

@@ -76,7 +76,8 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
     /** The first round trips include the TLS handshake. */
     private static final int LEAST_ROUND_TRIPS = 3;
 
-    private static final String CHOOSE_KEY = "; set key in the [[validator]] of relay.toml to the address of one";
+    private static final String CHOOSE_KEY =
+            "; select one by setting key to its address in the [[validator]] table of relay.toml";
     private static final String NEW_ID =
             "; if the chain has a new id, set it in relay.toml, and issue a certificate for it with raftkms cluster relay renew";
 
@@ -440,7 +441,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
         }
         return answering().anyMatch(contact -> contact.said.orElseThrow().hearsLeader())
                 ? Optional.empty()
-                : Optional.of(ReasonCode.NO_LEADER.because("is heard by the members that answer"));
+                : Optional.of(ReasonCode.NO_LEADER.because("is known to the reachable members"));
     }
 
     /** Why the members that answer would not sign for a node, as far as its key is the cause. */
@@ -581,11 +582,12 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
             if (content == null
                     || content.members() == null
                     || content.members().isEmpty()) {
-                throw new IllegalArgumentException("it names no member");
+                throw new IllegalArgumentException("it lists no members");
             }
             return content.members().stream()
                     .map(text -> SocketAddressText.parse(String.valueOf(text))
-                            .orElseThrow(() -> new IllegalArgumentException("a member is not host:port")))
+                            .orElseThrow(() -> new IllegalArgumentException(
+                                    "a member address is not in the form host:port")))
                     .toList();
         }
 
@@ -596,7 +598,7 @@ final class KnownMembers implements RelayTargets, AutoCloseable {
                 try {
                     DurableFiles.replace(file, AdminJson.bytes(content));
                 } catch (IOException e) {
-                    LOG.warn("cannot write {}; write the members into relay.toml instead: {}", file, PlainCause.of(e));
+                    LOG.warn("cannot write {}; list the members in relay.toml instead: {}", file, PlainCause.of(e));
                 }
             });
         }

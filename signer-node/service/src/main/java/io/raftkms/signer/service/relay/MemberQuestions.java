@@ -107,7 +107,7 @@ final class MemberQuestions implements AutoCloseable {
                     .whenComplete((questions, failure) -> {
                         if (failure != null) {
                             // The relay's status call reports a member that does not answer.
-                            LOG.debug("no questions from the member at {}", address, failure);
+                            LOG.debug("cannot fetch RPC queries from the member at {}", address, failure);
                         }
                         if (failure == null && !questions.isEmpty()) {
                             fetch();
@@ -133,8 +133,8 @@ final class MemberQuestions implements AutoCloseable {
             if (cause instanceof IOException) {
                 return cause.getMessage();
             }
-            LOG.error("a read of a node failed", cause);
-            return "an internal error; the relay's log has the details";
+            LOG.error("an RPC query to a node failed", cause);
+            return "internal error; the relay's log has the details";
         }
 
         void close() {

@@ -92,14 +92,14 @@ final class NodeReads {
     private CompletableFuture<RpcReply> answer(Asked asked, Known now) {
         Optional<Chain> chain = now.of(asked);
         if (chain.isEmpty()) {
-            return refused("the relay has not learnt this chain with this port from the cluster");
+            return refused("the cluster has not assigned this chain and port to the relay");
         }
         if (now.signerPorts().contains(asked.port()) || isSignerPort.test(asked.port())) {
-            return refused("a node listens for its signer on this port");
+            return refused("this port is a node's signer port");
         }
         Semaphore reads = chain.get().reads();
         if (!reads.tryAcquire()) {
-            return refused("the node has not answered the earlier questions yet");
+            return refused("the node has not answered the earlier queries yet");
         }
         return read.apply(asked).whenComplete((reply, failure) -> reads.release());
     }

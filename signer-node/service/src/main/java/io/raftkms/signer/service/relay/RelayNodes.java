@@ -177,7 +177,8 @@ public record RelayNodes(List<ValidatorSettings> nodes, Map<String, Reason> unse
                 .filter(hidden -> address instanceof ValidatorAddress.Unix unix
                         && unix.path().startsWith(hidden))
                 .findFirst()
-                .map(hidden -> "the systemd unit of the relay hides " + hidden + " (ProtectHome, PrivateTmp), so as a"
-                        + " service it cannot reach " + address + "; put the socket into /run/raftkms-relay");
+                .map(hidden -> "the relay's systemd unit hides " + hidden
+                        + " (ProtectHome, PrivateTmp), so the service cannot reach " + address
+                        + "; put the socket in /run/raftkms-relay");
     }
 }

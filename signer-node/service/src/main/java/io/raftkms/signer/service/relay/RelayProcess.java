@@ -147,9 +147,9 @@ public final class RelayProcess implements AutoCloseable {
                 MessageCode.TLS_MISMATCH,
                 configuration.tls().certificate() + " allows " + String.join(", ", identity.chains())
                         + ", but a [[validator]] has chain " + chainId,
-                "correct its chain_id, or issue a certificate for all of the relay's chains, in the directory that holds the cluster's ca directory: raftkms cluster relay"
-                        + " renew " + identity.name() + " --ca ca --out renewed"
-                        + configuration.validators().stream()
+                "correct its chain_id, or issue a certificate for all of the relay's chains by running this in the"
+                        + " directory that contains the cluster's ca directory: raftkms cluster relay renew "
+                        + identity.name() + " --ca ca --out renewed" + configuration.validators().stream()
                                 .map(validator -> " --chain-id " + validator.chainId())
                                 .distinct()
                                 .collect(Collectors.joining()));
@@ -301,7 +301,7 @@ public final class RelayProcess implements AutoCloseable {
             throw new CommandException(List.of(e.failure()));
         }
         List<String> changed = nodes.reload(next);
-        needsRestart.forEach(setting -> LOG.warn("a change of {} needs a restart", setting));
+        needsRestart.forEach(setting -> LOG.warn("a change to {} needs a restart", setting));
         return new ReloadReport(changed, needsRestart);
     }
 

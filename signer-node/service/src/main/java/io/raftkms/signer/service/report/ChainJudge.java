@@ -123,7 +123,7 @@ final class ChainJudge {
     private Optional<ChainTrouble> withoutLeader() {
         ChainTrouble noLeader = ChainTrouble.blocking(
                 ChainState.NO_LEADER,
-                report.health().fault().orElseGet(() -> new NotReady("no leader", "ask again in a moment")));
+                report.health().fault().orElseGet(() -> new NotReady("no leader", "try again in a moment")));
         if (report.leading().filter(leader -> !leader.witness()).isEmpty()) {
             return Optional.of(noLeader);
         }
@@ -207,7 +207,7 @@ final class ChainJudge {
                         ChainState.MISSING_FROM_COMMITS,
                         new NotReady(
                                 headline,
-                                headline + ", and is halted at height " + height,
+                                headline + ", and the chain is halted at height " + height,
                                 "look for an invalid signature in the node's log; " + ifFork()
                                         + "; restart the node after the fix")));
     }
@@ -223,17 +223,15 @@ final class ChainJudge {
                                 "the last " + key.proposalsLostInARow() + " proposals of " + chain.id()
                                         + " were signed, but did not become blocks",
                                 "look for an invalid or late block in the node's log; " + ifFork()
-                                        + "; this state ends when a proposal becomes a block, or 100 blocks after the"
-                                        + " last lost one")));
+                                        + "; this state clears when a proposal becomes a block, or 100 blocks"
+                                        + " after the last lost proposal")));
     }
 
     /** For a fork that neither its key, its id nor its requests show. */
     private String ifFork() {
-        return "if the chain runs a fork of CometBFT, "
-                + networks.olderHolder()
+        return "if the chain runs a fork of CometBFT, " + networks.olderHolder()
                         .map(holder -> "upgrade " + holder + ", and ")
-                        .orElse("")
-                + "check its setting network (docs/networks.md)";
+                        .orElse("") + "check its network setting (docs/reference/networks.md)";
     }
 
     private Optional<ChainTrouble> halted() {
@@ -246,8 +244,8 @@ final class ChainJudge {
                     unsigned.map(last -> new NotReady(headline, headline + ", and " + last.cause(), "restart the node"))
                             .orElseGet(() -> new NotReady(
                                     headline,
-                                    "nothing to do for the signer: keep the node running, and upgrade it if the chain"
-                                            + " has halted for an upgrade")));
+                                    "the signer needs no action: keep the node running, and upgrade it if the"
+                                            + " chain has halted for an upgrade")));
         });
     }
 
@@ -261,9 +259,9 @@ final class ChainJudge {
                                 "votes of " + chain.id() + " are signed, but missing from the commits",
                                 "the last " + key.signedButMissingInARow() + " votes of " + chain.id()
                                         + " were signed, but are missing from the commits",
-                                "check the node's peers, clock and load, because its votes reach the others too late or"
-                                        + " not at all; " + ifFork()
-                                        + "; this measures the signer's part: raftkms doctor -c "
+                                "check the node's peers, clock and load, because its votes reach other validators"
+                                        + " too late or not at all; " + ifFork()
+                                        + "; to measure the signer's latency, run: raftkms doctor -c "
                                         + ConfigurationPaths.ofSelf(report))));
     }
 
@@ -275,12 +273,12 @@ final class ChainJudge {
                 .map(key -> ChainTrouble.outside(
                         ChainState.WAITING_FOR_NODE,
                         new NotReady(
-                                "the node of " + chain.id() + " does not keep up with the chain",
+                                "the node of " + chain.id() + " is not keeping up with the chain",
                                 "the last " + key.missedInARow() + " commits of " + chain.id()
                                         + " lack the validator's vote,"
                                         + " and not all of these votes were signed here",
-                                "if the node has just returned, wait for three blocks; otherwise compare the height in its"
-                                        + " /status with the chain's")));
+                                "if the node has just come back, wait for three blocks; otherwise compare the"
+                                        + " height in its /status with the chain's height")));
     }
 
     private Optional<ChainTrouble> unconfirmed() {

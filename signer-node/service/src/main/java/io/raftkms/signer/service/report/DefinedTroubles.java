@@ -31,9 +31,9 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         .anyMatch(own -> own.key().publicKey().equals(share.publicKey())));
         return shared && chain.keys().isEmpty()
                 ? Optional.of(
-                        "give each of these members its own share; add --from with its Horcrux home, or --key with its"
-                                + " share file, to this command (for a lost share, see raftkms chain push --help): "
-                                + on(lacking.get(0), "add"))
+                        "give each of these members its own share (for a lost share, see raftkms chain push"
+                                + " --help); run this command, adding --from with the member's Horcrux home or"
+                                + " --key with its share file: " + on(lacking.get(0), "add"))
                 : Optional.empty();
     }
 
@@ -44,12 +44,12 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
         if (chain.nextKey().isEmpty() || lacking.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("chain " + chain.id() + " rotates to key "
-                + chain.nextKey().get()
+        return Optional.of("chain " + chain.id() + " is rotating to key " + chain.nextKey().get()
                 + ", which is missing or unusable on " + String.join(", ", lacking) + "; "
                 + holder(chain.heldNext())
                         .map(name -> "complete the rotation: " + on(name, "rotate"))
-                        .orElseGet(() -> "add --key with its backup to: " + on(report.self(), "rotate")));
+                        .orElseGet(() -> "run this command, adding --key with a backup of the key: "
+                                + on(report.self(), "rotate")));
     }
 
     /** The members that should hold keys and have none of these. */
@@ -97,7 +97,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                         .isPresent())
                 .findFirst();
         if (ahead.isPresent()) {
-            return "the definition names another key than the enrolled one; correct it: " + on(report.self(), "rotate")
+            return "the key in the definition is not the enrolled key; correct it: " + on(report.self(), "rotate")
                     + " --public-key " + ahead.get().publicKey();
         }
         return holder(chain.held())
@@ -121,7 +121,7 @@ record DefinedTroubles(ClusterReport report, ChainEvidence chain) {
                 .filter(one -> one.getValue().noiseIdentity() != null)
                 .map(one -> one.getKey() + " has " + one.getValue().noiseIdentity())
                 .collect(Collectors.joining(", "));
-        return Optional.of("the noise:// node of chain " + chain.id() + " admits only one identity key, but "
+        return Optional.of("the noise:// node of chain " + chain.id() + " accepts only one identity key, but "
                 + identities + "; copy secrets/kms-identity.key from one member to the others, and reload them");
     }
 

@@ -74,7 +74,7 @@ public record FromRelay(
     public static FromRelay read(byte[] bytes, List<String> chains) {
         FromRelay said = AdminJson.read(bytes, FromRelay.class);
         if (said == null || said.links == null || said.warnings == null) {
-            throw new IllegalArgumentException("the report of a relay lacks its links or warnings");
+            throw new IllegalArgumentException("the relay's report is missing its links or warnings");
         }
         return new FromRelay(
                 plain(said.version),
@@ -99,7 +99,7 @@ public record FromRelay(
     private static LinkFacts plain(LinkFacts link) {
         MemberFacts.Answers said = link.answers();
         if (link.validator() == null || link.state() == null || said == null) {
-            throw new IllegalArgumentException("a link of a relay lacks its node, state or answers");
+            throw new IllegalArgumentException("a link in the relay's report is missing its node, state or answers");
         }
         long failures = said.failedMs() == null ? 0 : said.failures();
         return new LinkFacts(

@@ -39,8 +39,8 @@ final class KeyTroubles {
                         ChainState.NOT_CONFIGURED,
                         new NotReady(
                                 "no member has chain " + chain.id() + " in its configuration",
-                                "if the chain continues, add it to the configuration of every member and reload them; if it"
-                                        + " has ended or has a new id, retire its key: "
+                                "if the chain is still running, add it to the configuration of every member and"
+                                        + " reload them; if it has ended or has a new id, retire its key: "
                                         + key.retirement(configuration))));
     }
 
@@ -101,12 +101,11 @@ final class KeyTroubles {
         return ChainTrouble.blocking(
                 ChainState.KEY_UNUSABLE,
                 new NotReady(
-                        "no member that answers has the key that is enrolled on chain " + chain.id(),
+                        "no reachable member has the key that is enrolled on chain " + chain.id(),
                         chain.isDefined()
                                 ? defined.push()
-                                : "put key " + chain.unsealed().get(0).address()
-                                        + " in its place on every member, then run on" + " each: raftkms reload -c "
-                                        + configuration));
+                                : "install key " + chain.unsealed().get(0).address()
+                                        + " on every member, then run on each: raftkms reload -c " + configuration));
     }
 
     private Optional<ChainTrouble> paused(KeyReport key) {
@@ -177,7 +176,8 @@ final class KeyTroubles {
                 ChainState.KEY_UNUSABLE,
                 new NotReady(
                         headline,
-                        headline + " by " + String.join(", ", withholding) + ", so too few members give their share",
+                        headline + " by " + String.join(", ", withholding)
+                                + ", so too few members provide a signature share",
                         "only if you lowered the mark yourself, run this on each of these members, with the height that"
                                 + " you chose: " + on(first) + "raftkms cluster shares accept-lowering -c "
                                 + ConfigurationPaths.of(report, first) + " --chain-id "

@@ -57,7 +57,7 @@ public final class LackingKey {
         if (DefinedChain.isIn(ledger, chain)) {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
-                    "key " + shown + " is enrolled on chain " + chain + ", and this member does not have it",
+                    "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
                     "on a member that has the key, run: raftkms chain push " + StartLine.shellWord(chain));
         }
         String strangers = own.stream()
@@ -68,13 +68,13 @@ public final class LackingKey {
         if (strangers.isEmpty()) {
             return Failure.of(
                     MessageCode.CONFIGURATION_NO_KEY,
-                    "key " + shown + " is enrolled on chain " + chain + ", and this member does not have it",
+                    "key " + shown + " is enrolled on chain " + chain + ", but this member does not have it",
                     "add its table under [providers] on this member and run raftkms reload -c FILE");
         }
         return Failure.of(
                 MessageCode.KEY_NOT_ENROLLED,
-                "this member's key of chain " + chain + " is " + strangers + ", but the enrolled one is " + shown,
-                "put the enrolled key in its place on this member (raftkms softsign show prints a file's public key)"
-                        + " and run raftkms reload -c FILE");
+                "this member's key for chain " + chain + " is " + strangers + ", but the enrolled key is " + shown,
+                "install the enrolled key on this member (raftkms softsign show prints a file's public key) and"
+                        + " run raftkms reload -c FILE");
     }
 }

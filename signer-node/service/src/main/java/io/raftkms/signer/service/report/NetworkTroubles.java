@@ -128,14 +128,15 @@ final class NetworkTroubles {
         return chain.publicKeys().stream()
                 .flatMap(key -> Network.ofKey(key).stream())
                 .findFirst()
-                .map(network -> new Need(network, "its key is a key of " + network.title(), false));
+                .map(network -> new Need(network, "its key has a type used by " + network.title(), false));
     }
 
     private Optional<Need> ofRequests() {
         return chain.links().stream()
                 .flatMap(link -> shownOn(link).stream())
                 .findFirst()
-                .map(network -> new Need(network, "its node's requests are those of " + network.title(), false));
+                .map(network -> new Need(network,
+                        "its node sends requests in the format of " + network.title(), false));
     }
 
     /** A link keeps what it has seen. If it refused a vote, and a later one was signed elsewhere, the node was replaced. */
@@ -169,7 +170,7 @@ final class NetworkTroubles {
         return Network.ofChainId(chain.id())
                 .filter(network ->
                         members.stream().allMatch(member -> setting(member).isEmpty()))
-                .map(network -> new Need(network, "it has the id of a chain of " + network.title(), true));
+                .map(network -> new Need(network, "its chain id belongs to " + network.title(), true));
     }
 
     private Optional<Mismatch> lacking(Need need) {
@@ -190,11 +191,10 @@ final class NetworkTroubles {
     private String advice(Need need, List<Member> lacking) {
         List<String> steps = new ArrayList<>();
         if (need.onlyById()) {
-            steps.add("if the chain runs upstream CometBFT, name "
-                    + Network.stock().name() + " instead");
+            steps.add("if the chain runs upstream CometBFT, use " + Network.stock().name() + " instead");
         }
         if (chain.lastUnsigned().isPresent()) {
-            steps.add("if the chain waits for the refused vote, restart the node afterwards");
+            steps.add("if the chain is waiting for the refused vote, restart the node afterwards");
         }
         String aside = steps.isEmpty() ? "" : " (" + String.join("; ", steps) + ")";
         if (chain.isDefined()) {
@@ -221,7 +221,7 @@ final class NetworkTroubles {
     }
 
     private static String upgrade(List<Member> older) {
-        return "upgrade " + names(older) + " (docs/getting-started.md#upgrade)";
+        return "upgrade " + names(older) + " (docs/operate/upgrade.md)";
     }
 
     private Optional<Mismatch> olderMembers(Need need) {
@@ -233,7 +233,7 @@ final class NetworkTroubles {
         return Optional.of(new Mismatch(
                 new NotReady(
                         headline,
-                        headline + ": the release there does not know " + NetworkSetting.line(need.network()),
+                        headline + ": the installed release does not support " + NetworkSetting.line(need.network()),
                         upgrade(older)),
                 isActive(older)));
     }
@@ -262,8 +262,8 @@ final class NetworkTroubles {
         return Optional.of(new Mismatch(
                 new NotReady(
                         headline,
-                        headline + ": the release there does not know " + unknown,
-                        "upgrade " + relays + " (docs/getting-started.md#upgrade)"),
+                        headline + ": the installed release does not support " + unknown,
+                        "upgrade " + relays + " (docs/operate/upgrade.md)"),
                 acute));
     }
 

@@ -19,7 +19,7 @@ final class NodeTroubles {
         this.report = report;
         this.chain = chain;
         this.requests = requests;
-        this.nobody = "no node of " + chain.id() + " asks for signatures";
+        this.nobody = "no node of " + chain.id() + " is requesting signatures";
     }
 
     /** Present if no node is connected. */
@@ -87,17 +87,17 @@ final class NodeTroubles {
                 .filter(member -> member.facts() == null)
                 .map(ClusterReport.Member::name)
                 .collect(Collectors.joining(", "));
-        String headline = nobody + ", though it runs";
+        String headline = nobody + ", although the node is running";
         return silent.isEmpty()
                 ? new NotReady(
                         headline,
-                        headline + ": another signer may serve it",
-                        "stop any other signer of this node for good, such as an old tmkms; if there is none, restart"
-                                + " the node")
+                        headline + ": it may be connected to another signer",
+                        "permanently stop any other signer for this node, such as an old tmkms; if there is none,"
+                                + " restart the node")
                 : new NotReady(
                         headline,
-                        headline + ": it may still wait for " + silent + ", without an answer here",
-                        "wait some seconds; if this stays, restart the node");
+                        headline + ": it may still be waiting for " + silent + ", which this member cannot reach",
+                        "wait a few seconds; if this persists, restart the node");
     }
 
     /** Why a connected node has no recent signature. */
@@ -113,36 +113,37 @@ final class NodeTroubles {
                 && link.signedMs().isEmpty()) {
             return waiting(new NotReady(
                     connected + "has not asked for a vote yet",
-                    "wait for the next block; if this stays, see in the node's /status whether it is catching_up"));
+                    "wait for the next block; if this persists, check catching_up in the node's /status"));
         }
         return waiting(new NotReady(
-                connected + "asks for no votes",
+                connected + "is not requesting votes",
                 chain.observed().map(seen -> seen.halted()).isPresent()
-                        ? "see in the node's /status whether it is catching_up"
-                        : "see in the node's /status whether it is catching_up, whether the chain is halted, and whether"
-                                + " the validator is jailed; "
-                                + (chain.isDefined()
+                        ? "check catching_up in the node's /status"
+                        : "check the node's /status to see whether the node is catching_up, the chain is halted,"
+                                + " or the validator is jailed; " + (chain.isDefined()
                                         ? chain.observed()
                                                         .map(seen -> seen.trouble())
                                                         .map(why -> "RPC cannot be read (" + why + "); ")
                                                         .orElse("")
-                                                + "with rpc, the status tells these apart: "
+                                                + "set rpc so that the status can show the exact cause: "
                                                 + DefinedChain.command(
                                                         "set", chain.id(), ConfigurationPaths.ofSelf(report))
                                                 + " --rpc URL"
-                                        : "with rpc in the chain's [[chain]] table, the status tells these apart")));
+                                        : "set rpc in the chain's [[chain]] table so that the status can show the"
+                                                + " exact cause")));
     }
 
     /** The cause of the last failure has ended, but the node repeats a request only after a restart. */
     NotReady notRepeated(HeldLink link) {
-        String headline = "the node of " + chain.id() + " has not asked since a request got no signature";
+        String headline = "the node of " + chain.id() + " has sent nothing since its request got no signature";
         String at = link.link().lastAsked() == null ? "" : " at " + link.link().lastAsked();
         return new NotReady(
                 headline,
                 headline
                         + at
-                        + link.unsigned().map(last -> ": " + last.sentence()).orElse(", for a cause that has ended"),
-                "if the chain is halted and waits for that vote, restart the node; otherwise wait for the next block");
+                        + link.unsigned().map(last -> ": " + last.sentence()).orElse("; the cause has been resolved"),
+                "if the chain is halted and waiting for that vote, restart the node; otherwise wait for the next"
+                        + " block");
     }
 
     /** Links do not say which key they sign with, so with several keys on a chain only the marks show an idle one. */
@@ -158,7 +159,7 @@ final class NodeTroubles {
                 .map(key -> waiting(new NotReady(
                         "key " + key.address() + " of chain " + chain.id() + " has signed nothing above height "
                                 + key.mark().height(),
-                        "another key signs at height " + newest + "; check the node of this one")));
+                        "another key is signing at height " + newest + "; check the node that uses this key")));
     }
 
     private static ChainTrouble waiting(NotReady why) {

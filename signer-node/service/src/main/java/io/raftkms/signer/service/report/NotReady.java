@@ -26,7 +26,7 @@ public record NotReady(String headline, String cause, String next) {
     private static final String PAUSED = "paused";
     private static final String NO_LEADER = "no leader";
     private static final String START =
-            "start the members that do not run (systemctl start raftkms, or raftkms start -c FILE as their user)";
+            "start the stopped members (systemctl start raftkms, or raftkms start -c FILE as the member's user)";
 
     /** For a cause that is short enough to be its own headline. */
     public NotReady(String cause, String next) {
@@ -52,8 +52,9 @@ public record NotReady(String headline, String cause, String next) {
         return new NotReady(
                 "waiting to be added to the cluster",
                 "raftkms cluster add (or replace OLD) '" + joiner.id() + "="
-                        + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort() + "," + joiner.peerPort()
-                        + "'" + (joiner.listener() ? " --listener" : "") + " -c FILE on a member of it");
+                        + SocketAddressText.bracketed(joiner.host()) + ":" + joiner.raftPort() + ","
+                        + joiner.peerPort() + "'" + (joiner.listener() ? " --listener" : "")
+                        + " -c FILE on an existing member");
     }
 
     /** Checked before every other cause: otherwise the advice would be to enrol the wrong key. */
@@ -91,13 +92,13 @@ public record NotReady(String headline, String cause, String next) {
     public static NotReady silent(MemberFacts.Drill drill) {
         return new NotReady(
                 "this member is silent for a drill of site " + drill.site(),
-                "wait until it comes back by itself, or restart it to end its silence");
+                "wait for the drill to end, or restart this member to end its silence now");
     }
 
     public static NotReady witnessLeads(MemberId witness) {
         return new NotReady(
-                "the witness " + witness.name() + " leads, and has no key",
-                "ask again in a moment; if this stays, raftkms start -c FILE on a member with the key");
+                "the witness " + witness.name() + " is the leader, but has no key",
+                "try again in a moment; if this persists, run raftkms start -c FILE on a member with the key");
     }
 
     /**
@@ -113,12 +114,14 @@ public record NotReady(String headline, String cause, String next) {
                 .findFirst();
         if (leader.isPresent()) {
             return new NotReady(
-                    NO_LEADER + " is heard here, while " + leader.get() + " leads the others",
-                    "open the Raft ports between this member and the others; this tests them: raftkms doctor -c FILE");
+                    NO_LEADER + " is reachable from this member, although " + leader.get() + " leads the others",
+                    "open the Raft ports between this member and the others; to test them, run: raftkms doctor -c"
+                            + " FILE");
         }
         String cause = members.stream()
                 .map(one -> one.name() + " (" + one.address() + ")")
-                .collect(Collectors.joining(", ", NO_LEADER + ": a majority of ", " must run and reach each other"));
+                .collect(Collectors.joining(", ", NO_LEADER + ": a majority of ",
+                        " must be running and able to reach each other"));
         List<String> silent = members.stream()
                 .filter(one -> one.facts() == null)
                 .map(ClusterReport.Member::name)
@@ -127,8 +130,8 @@ public record NotReady(String headline, String cause, String next) {
         String next = !asked
                 ? START
                 : silent.isEmpty()
-                        ? "they all run, so ask again in a moment; if this stays, open their Raft ports to each other;"
-                                + " this tests them: raftkms doctor -c FILE"
+                        ? "they are all running, so try again in a moment; if this persists, open the Raft ports"
+                                + " between them; to test the ports, run: raftkms doctor -c FILE"
                         : SiteWarnings.drill(members)
                                 .flatMap(drill -> duringDrill(drill, silent))
                                 .orElse(START + ": no answer from " + String.join(", ", silent));
@@ -146,7 +149,7 @@ public record NotReady(String headline, String cause, String next) {
         String restart = "restart " + String.join(", ", drilled) + " (systemctl restart raftkms there)";
         return Optional.of(
                 failed.isEmpty()
-                        ? "ask again in a moment; if this stays, " + restart + " to end the drill of site "
+                        ? "try again in a moment; if this persists, " + restart + " to end the drill of site "
                                 + drill.site()
                         : String.join(", ", failed) + " failed during the drill of site " + drill.site()
                                 + ", which lasts another " + drill.secondsLeft() + " s; to end the drill now, "
@@ -164,7 +167,8 @@ public record NotReady(String headline, String cause, String next) {
         }
         Optional<NotReady> stopped = ofState(KeyReport.of(state.get()));
         return stopped.or(() -> ofLeader.filter(keys -> !keys.contains(MemberFacts.Key.of(key, true)))
-                .map(keys -> new NotReady("key of chain " + chain + " does not sign on the leader", "see its log")));
+                .map(keys -> new NotReady("key of chain " + chain + " does not sign on the leader",
+                        "check the leader's log")));
     }
 
     /** @param command enrols the key */
@@ -193,9 +197,9 @@ public record NotReady(String headline, String cause, String next) {
                 NotReady plain = notEnrolled(key.chainId(), enrolling.apply(key));
                 return Optional.of(new NotReady(
                         plain.headline(),
-                        plain.cause() + ", but on chain " + meant.get() + " it is",
-                        "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run raftkms reload -c"
-                                + " FILE; if it is another chain, " + plain.next()));
+                        plain.cause() + ", but the same key is enrolled on chain " + meant.get(),
+                        "if " + key.chainId() + " is mistyped, correct it in raftkms.toml and run raftkms reload"
+                                + " -c FILE; if it is a different chain, " + plain.next()));
             }
         }
         return Optional.empty();

@@ -26,12 +26,13 @@ public record Quorum(int threshold, int holders, int voters) {
     /** Both guarantees, in full sentences. */
     public String sentences() {
         int spare = mayFail();
-        return "Any " + threshold + " of " + holders + " shares sign, and "
+        return "Any " + threshold + " of " + holders + " shares can sign, and "
                 + (spare <= 0 ? "no member" : spare == 1 ? "1 member" : spare + " members") + " may fail. "
                 + (holders == threshold ? "If one share is lost, the others cannot repair it. " : "")
                 + (stopsLeadingIntruder()
-                        ? "An intruder in one member can neither take the key nor double-sign."
-                        : "An intruder in one member cannot take the key, but can double-sign as the leader.");
+                        ? "An attacker who controls one member can neither steal the key nor double-sign."
+                        : "An attacker who controls one member cannot steal the key, but can double-sign if that"
+                                + " member is the leader.");
     }
 
     /** The short form: {@code any 2 of 3 sign, 1 may fail}. */

@@ -59,7 +59,7 @@ final class RequestTroubles {
         String by = link.holder().kind() == HolderKind.RELAY ? " at " + link.holder() : "";
         OptionalLong halted = haltedAt(request);
         String silence = halted.isPresent() && chain.haltedAt().isEmpty()
-                ? ", and the node has not asked since"
+                ? ", and the node has sent no request since"
                 : halted.isPresent() ? ", and the chain is halted" : "";
         NotReady why = new NotReady(
                 refused + ": " + code.summary(),
@@ -95,7 +95,7 @@ final class RequestTroubles {
                 .filter(key -> code == ReasonCode.UNCONFIRMED && halted.isPresent() && chain.isDefined())
                 .filter(key -> key.withoutStateFile() != null)
                 .findFirst()
-                .map(key -> "only if the chain waits for this validator at height " + halted.getAsLong()
+                .map(key -> "only if the chain is waiting for this validator at height " + halted.getAsLong()
                         + ", run this with the old signer's state file, and then restart the node: "
                         + DefinedChain.command("take-over", chain.id(), ConfigurationPaths.ofSelf(report))
                         + " --chain-waits --state STATE-FILE");
@@ -117,12 +117,11 @@ final class RequestTroubles {
                     String transfer = member.equals(report.leader())
                             ? ""
                             : "raftkms cluster transfer -c " + file + " --to " + member + " && ";
-                    return "the next vote is not affected; if the chain waits for this vote, "
-                            + (runs
-                                    ? "wait some seconds until member " + member + " has returned its guess"
+                    return "the next vote is not affected; if the chain is waiting for this vote, " + (runs
+                                    ? "wait a few seconds until member " + member + " has returned its guess"
                                     : "start member " + member + ", which returns its guess")
-                            + ", and restart the node; if the guess stays, run this on member " + member + " first: "
-                            + transfer + "raftkms state free -c " + file + " --chain-id "
+                            + ", and restart the node; if the guess remains, run this on member " + member
+                            + " first: " + transfer + "raftkms state free -c " + file + " --chain-id "
                             + StartLine.shellWord(chain.id());
                 });
     }

@@ -18,8 +18,8 @@ public final class SiteWarnings {
             for (KeyReport key : report.keys()) {
                 List<String> able = signers(report.members(), key);
                 if (able.size() == 1 && !key.state().equals(KeyReport.SEALED)) {
-                    warnings.add("only member " + able.get(0) + " is left with the key of chain " + key.chainId()
-                            + ": if it fails, nothing is signed, since a witness has no key");
+                    warnings.add("only member " + able.get(0) + " still has the key of chain " + key.chainId()
+                            + ": if it fails, signing stops, because a witness has no key");
                 }
             }
         }
@@ -49,7 +49,7 @@ public final class SiteWarnings {
             return "drill: " + back + "; a restart ends the silence early";
         }
         return "drill: " + new MemberFacts.Drill(drill.site(), silent, drill.secondsLeft()).sentence()
-                + ", and comes back by itself; to end a member's silence at once, restart it"
+                + ", and then returns automatically; to end a member's silence now, restart it"
                 + (restarted.isEmpty() ? "" : "; " + back);
     }
 

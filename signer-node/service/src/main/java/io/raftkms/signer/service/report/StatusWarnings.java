@@ -59,8 +59,8 @@ final class StatusWarnings {
     }
 
     static String silence(String relay, String host, long heardMs) {
-        return "relay " + relay + " at " + host + " has not been heard for " + TimeUnit.MILLISECONDS.toSeconds(heardMs)
-                + " s";
+        return "relay " + relay + " at " + host + " has not been heard from for "
+                + TimeUnit.MILLISECONDS.toSeconds(heardMs) + " s";
     }
 
     private void ofMember(ClusterReport.Member member) {
@@ -69,8 +69,9 @@ final class StatusWarnings {
         Optional<String> leader =
                 Optional.ofNullable(report.leader()).or(() -> report.leading().map(ClusterReport.Member::name));
         if (leader.isPresent() && "".equals(member.facts().follows())) {
-            warnings.add("member " + name + " runs, but hears no leader, while " + leader.get()
-                    + " leads: the Raft port of " + member.address() + " must be open to the others, and theirs to it");
+            warnings.add("member " + name + " is running but has no contact with the leader " + leader.get()
+                    + ": open the Raft ports in both directions between " + member.address()
+                    + " and the other members");
         }
         List<String> mistyped = chains.stream()
                 .filter(chain ->
@@ -101,7 +102,7 @@ final class StatusWarnings {
                     .anyMatch(key -> tolerance.lacksShare(name, key))) {
                 // The member's own test of the key may be older than the others' shares.
                 warnings.add("member " + name + " cannot sign for chain " + chain.id()
-                        + ": it has no share that fits those of the others");
+                        + ": it has no share that matches the other members' shares");
             }
         }
     }
@@ -145,23 +146,25 @@ final class StatusWarnings {
                                         .isPresent()));
         if (secondKey) {
             warnings.add(
-                    "another key of chain " + chain.id() + " is configured, but not enrolled; this names it: raftkms"
-                            + " doctor -c " + ConfigurationPaths.ofSelf(report));
+                    "another key of chain " + chain.id()
+                            + " is configured, but not enrolled; to identify it, run: raftkms doctor -c "
+                            + ConfigurationPaths.ofSelf(report));
         }
         RequestTroubles requests = new RequestTroubles(report, chain);
         for (HeldLink link : chain.links()) {
             String node = "node " + link.link().validator() + " of " + chain.id();
             if (link.signs() && link.link().answers().late() >= RequestTroubles.LOST) {
                 warnings.add(
-                        "the last " + link.link().answers().late() + " signatures for " + node + " took more than a"
-                                + " second each, and may have missed their blocks; measure the leader's disk there: raftkms doctor"
-                                + " -c " + ConfigurationPaths.of(report, String.valueOf(report.leader())));
+                        "the last " + link.link().answers().late() + " signatures for " + node
+                                + " took more than a second each, and may have missed their blocks; to measure the"
+                                + " leader's disk, run on its host: raftkms doctor -c "
+                                + ConfigurationPaths.of(report, String.valueOf(report.leader())));
             }
             link.unsigned()
                     .filter(last -> last.refused() && last.inRow() >= RequestTroubles.LOST)
                     .filter(last -> link.admitted() && chain.signs())
                     .ifPresent(last -> warnings.add(link.holder() + " refuses the votes of " + node
-                            + ", while another node's are signed: " + last.sentence()));
+                            + ", while another node's votes are signed: " + last.sentence()));
             // The votes between them are signed, so the chain's line does not show these.
             if (link.signs()) {
                 unsigned("proposal", link.link().reasons().proposal(), link, requests);

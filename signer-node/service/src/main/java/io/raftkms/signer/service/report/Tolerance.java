@@ -92,7 +92,7 @@ public final class Tolerance {
                 1,
                 liveNames(one -> !one.witness()),
                 possible,
-                "signing needs a voter that is no witness"));
+                "signing needs a voter that is not a witness"));
         report.keys().stream()
                 .filter(key -> !key.state().equals(KeyReport.SEALED))
                 .forEach(key -> needOf(key, possible).ifPresent(needs::add));
@@ -125,7 +125,7 @@ public final class Tolerance {
                         holders.threshold(),
                         holders.fitting(),
                         possible,
-                        chain + holders.threshold() + " shares that fit"))
+                        chain + holders.threshold() + " matching shares"))
                 .or(() -> whole.isEmpty()
                         ? Optional.empty()
                         : Optional.of(

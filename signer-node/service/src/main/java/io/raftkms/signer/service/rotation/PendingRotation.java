@@ -62,8 +62,9 @@ final class PendingRotation {
             ChainRpc chain = reader.get().orElseThrow(() -> new IOException("the chain has no rpc address"));
             ValidatorSet set = newestSet(chain, reached, afterBlock ? LAG : Duration.ZERO);
             if (set.contains(address(next)) && set.contains(address(old))) {
-                obstacle = Optional.of("both keys are validators, so another validator may have registered the new"
-                        + " public key. The cluster keeps the old key as long as that is a validator");
+                obstacle = Optional.of("both keys are in the validator set, so another validator may have"
+                        + " registered the new public key. The cluster keeps using the old key while it is in the"
+                        + " set");
                 return Optional.empty();
             }
             Optional<Command.Rotate> due = Optional.empty();
@@ -75,7 +76,7 @@ final class PendingRotation {
             return due;
         } catch (IOException e) {
             obstacle = Optional.of(
-                    "the validator set cannot be read, so the cluster would miss the change: " + e.getMessage());
+                    "the validator set cannot be read, so the cluster would miss the key change: " + e.getMessage());
             return Optional.empty();
         }
     }
@@ -99,7 +100,7 @@ final class PendingRotation {
     }
 
     void refused(String reason) {
-        obstacle = Optional.of("the chain has changed keys, but the ledger refuses to follow: " + reason);
+        obstacle = Optional.of("the chain has changed keys, but the ledger refused the rotation: " + reason);
     }
 
     /** What the last read has shown to be in the way. */

@@ -79,8 +79,8 @@ public final class RotationWatch {
             return rotation.warning()
                     .or(() -> slow
                             ? Optional.of(
-                                    "chain " + rotation.old().chainId()
-                                            + ", pending key rotation: RPC is slow, so the validator would miss a few blocks at the change")
+                                    "chain " + rotation.old().chainId() + ", pending key rotation: RPC is slow, so"
+                                            + " the validator would miss a few blocks at the key change")
                             : Optional.empty());
         }
     }
@@ -195,7 +195,7 @@ public final class RotationWatch {
             return RotationState.NOT_DUE;
         }
         LOG.info(
-                "chain {}: the chain has changed keys; {} is sealed, and {} signs",
+                "chain {}: the chain has changed keys; {} is sealed, and {} now signs",
                 command.key().chainId(),
                 PendingRotation.address(command.key()),
                 PendingRotation.address(command.successorId()));

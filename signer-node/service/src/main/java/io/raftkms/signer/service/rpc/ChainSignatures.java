@@ -74,7 +74,7 @@ public final class ChainSignatures {
 
     /** What follows the words "has a signature of ADDRESS" if that {@linkplain #isOnlyClaimed is only claimed}. */
     public static String caveat(boolean onlyClaimed) {
-        return onlyClaimed ? " (in an aggregate, as the RPC node says)" : "";
+        return onlyClaimed ? " (in an aggregate signature, according to the RPC node)" : "";
     }
 
     private Optional<Precommit> precommit(Commit commit) {
@@ -125,18 +125,18 @@ public final class ChainSignatures {
         HeightRoundStep signed = found.highest().orElseThrow();
         return new CommandException(
                 MessageCode.MARK_BELOW_SIGNATURE,
-                "the commit of block " + signed.height() + " on chain " + key.chainId() + " has a signature of "
-                        + address + caveat(found.onlyClaimed()) + ", but the key would "
-                        + (mark.equals(HeightRoundStep.ZERO)
-                                ? "begin as if it had signed nothing"
+                "the commit of block " + signed.height() + " on chain " + key.chainId()
+                        + " contains a signature from " + address + caveat(found.onlyClaimed())
+                        + ", but the key would " + (mark.equals(HeightRoundStep.ZERO)
+                                ? "start as if it had never signed"
                                 : "sign above " + mark.asMark())
-                        + ", and could sign there twice; nothing was changed",
+                        + ", and could double-sign at that height; nothing was changed",
                 "stop every other signer of the key; then " + next);
     }
 
     /** The note for an answer that a search could not confirm. */
     public String unconfirmedNote(String why) {
-        return "not compared with the signatures of " + address + " on chain " + key.chainId() + ": " + why;
+        return "could not check for signatures from " + address + " on chain " + key.chainId() + ": " + why;
     }
 
     /**
@@ -192,7 +192,7 @@ public final class ChainSignatures {
                 }
             }
             if (highest.isEmpty() && status.catchingUp()) {
-                throw new IOException("node " + node + ": it is catching up, its newest block is " + newest);
+                throw new IOException("node " + node + ": it is catching up; its newest block is " + newest);
             }
         }
 

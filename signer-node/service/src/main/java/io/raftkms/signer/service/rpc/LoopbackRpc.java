@@ -38,12 +38,12 @@ public final class LoopbackRpc {
     }
 
     private static Optional<String> whyNotOf(String chainId, RpcReply status) {
-        String noNode = "the port does not answer as the RPC of a node";
+        String noNode = "the port does not serve a node's RPC";
         try {
             String network = NodeAnswer.parse(status.status(), status.body()).network();
             return network.equals(chainId)
                     ? Optional.empty()
-                    : Optional.of(network.isEmpty() ? noNode : "the port belongs to a node of another chain");
+                    : Optional.of(network.isEmpty() ? noNode : "the port belongs to a node of a different chain");
         } catch (IOException unreadable) {
             return Optional.of(noNode);
         }

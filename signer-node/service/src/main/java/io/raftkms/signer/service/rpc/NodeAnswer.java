@@ -180,7 +180,7 @@ record NodeAnswer(JsonNode result) {
 
     private static void requireChain(String chainId, String named) throws IOException {
         if (named.isEmpty()) {
-            throw new IOException("the answer names no chain");
+            throw new IOException("the answer contains no chain id");
         }
         if (!named.equals(chainId)) {
             throw new IOException("the node is on chain " + PrintableText.quote(named) + ", not " + chainId);
@@ -208,7 +208,7 @@ record NodeAnswer(JsonNode result) {
         } catch (DateTimeException e) {
             throw new IOException("the answer has no " + field, e);
         }
-        throw new IOException("the answer has an impossible " + field);
+        throw new IOException("the answer has an invalid " + field);
     }
 
     private static long height(JsonNode parent, String field) throws IOException {

@@ -68,7 +68,7 @@ public final class NodeRpc {
         boolean known = "http".equals(base.getScheme()) || "https".equals(base.getScheme());
         boolean reachable = base.getPort() != 0 && base.getPort() <= HIGHEST_PORT;
         if (!known || base.getHost() == null || !reachable) {
-            throw new IllegalArgumentException("an RPC address is http://HOST:PORT, not " + base);
+            throw new IllegalArgumentException("an RPC address must be http://HOST:PORT, not " + base);
         }
         this.name = name(base);
         this.way = question -> get(SharedClient.trusting(authorities), base, question, MAX_ANSWER, limit);
@@ -127,7 +127,7 @@ public final class NodeRpc {
         Map<String, Long> powers = set.powers();
         if (powers.size() != commit.validatorCount() || !powers.keySet().containsAll(commit.signers())) {
             throw new IOException("the validators in the answer did not sign block " + commit.height()
-                    + "; does the address lead to nodes of several chains?");
+                    + "; check whether the address points to nodes of different chains");
         }
         return set;
     }
@@ -146,7 +146,7 @@ public final class NodeRpc {
         }
         ValidatorSet set = new ValidatorSet(height, powers);
         if (set.totalPower() <= 0 || powers.size() < total) {
-            throw new IOException("the answer is not the whole set of validators");
+            throw new IOException("the answer does not contain the complete validator set");
         }
         return set;
     }
@@ -166,7 +166,7 @@ public final class NodeRpc {
                 && !newest.contains(state.proposer())
                 && newest.powers().keySet().stream()
                         .allMatch(one -> state.votesOf(one).isEmpty())) {
-            throw new IOException("the consensus state names no validator of the chain");
+            throw new IOException("the consensus state lists none of the chain's validators");
         }
         return state;
     }
@@ -212,7 +212,7 @@ public final class NodeRpc {
         try {
             return NodeAnswer.parse(reply.status(), reply.body());
         } catch (IOException e) {
-            throw new IOException(question.path() + " was answered with " + e.getMessage(), e);
+            throw new IOException(question.path() + " returned " + e.getMessage(), e);
         }
     }
 
@@ -223,7 +223,7 @@ public final class NodeRpc {
             if (e.getCause() instanceof IOException failure) {
                 throw failure;
             }
-            throw new IllegalStateException("an answer of a node could not be read", e.getCause());
+            throw new IllegalStateException("cannot read a node's answer", e.getCause());
         }
     }
 

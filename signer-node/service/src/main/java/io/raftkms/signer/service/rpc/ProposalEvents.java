@@ -133,7 +133,7 @@ public final class ProposalEvents implements AutoCloseable {
 
         @Override
         public void onError(WebSocket socket, Throwable failure) {
-            end("the websocket connection broke");
+            end("the websocket connection was lost");
         }
 
         private void read(byte[] text) {
@@ -164,7 +164,7 @@ public final class ProposalEvents implements AutoCloseable {
         try {
             return NodeAnswer.parse(OK, message);
         } catch (IOException e) {
-            throw new IOException("the websocket was answered with " + e.getMessage(), e);
+            throw new IOException("the websocket returned " + e.getMessage(), e);
         }
     }
 

@@ -128,7 +128,7 @@ public final class RelayMessages {
                 out.writeInt(one.question().page());
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("the id of a chain is too long", e);
+            throw new IllegalArgumentException("the chain id is too long", e);
         }
         return bytes.toByteArray();
     }
@@ -139,7 +139,7 @@ public final class RelayMessages {
         try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(reply))) {
             while (in.available() > 0) {
                 if (questions.size() == MOST_QUESTIONS) {
-                    throw new IllegalArgumentException("there are too many questions");
+                    throw new IllegalArgumentException("there are too many queries");
                 }
                 questions.add(new Asked(
                         in.readLong(),
@@ -148,7 +148,7 @@ public final class RelayMessages {
                         RpcQuestion.of(in.readUTF(), in.readLong(), in.readInt())));
             }
         } catch (IOException e) {
-            throw new IllegalArgumentException("a question is incomplete", e);
+            throw new IllegalArgumentException("a query is incomplete", e);
         }
         return questions;
     }

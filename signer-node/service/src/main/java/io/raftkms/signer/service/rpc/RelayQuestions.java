@@ -73,7 +73,8 @@ public final class RelayQuestions implements RelayedRpc {
                 .toList();
         if (copies.isEmpty()) {
             return CompletableFuture.failedFuture(new IOException(
-                    "the relay is not connected to this member, is not admitted, or runs a release that reads no RPC"));
+                    "the relay is not connected to this member, is not admitted, or runs a release that cannot"
+                            + " forward RPC queries"));
         }
         Asked asked = new Asked(++lastId, chainId, node.port(), question);
         CompletableFuture<RpcReply> first = new CompletableFuture<>();
@@ -125,7 +126,7 @@ public final class RelayQuestions implements RelayedRpc {
                     Optional<String> failure =
                             caller.mayRead().test(open.asked().chainId())
                                     ? answer.failure()
-                                    : Optional.of("the relay may no longer ask for the chain");
+                                    : Optional.of("the relay is no longer authorized for this chain");
                     failure.ifPresentOrElse(
                             why -> open.reply().completeExceptionally(new IOException(why)),
                             () -> open.reply().complete(answer.reply()));
@@ -180,7 +181,7 @@ public final class RelayQuestions implements RelayedRpc {
         box.questions
                 .values()
                 .forEach(open ->
-                        open.reply().completeExceptionally(new IOException("the relay's connection has ended")));
+                        open.reply().completeExceptionally(new IOException("the relay's connection was closed")));
     }
 
     private synchronized void forget(Mailbox box, Asked asked) {
@@ -206,7 +207,7 @@ public final class RelayQuestions implements RelayedRpc {
 
         CompletableFuture<RpcReply> post(Asked asked) {
             if (unsent.size() == RelayMessages.MOST_QUESTIONS) {
-                return CompletableFuture.failedFuture(new IOException("the relay does not fetch its questions"));
+                return CompletableFuture.failedFuture(new IOException("the relay is not fetching its RPC queries"));
             }
             Open open = new Open(asked, new CompletableFuture<>());
             questions.put(asked.id(), open);

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 public interface RelayedRpc {
     /** For a reader that has no relays. */
     RelayedRpc NONE = (node, chainId, question, limit) ->
-            CompletableFuture.failedFuture(new IOException("no relay can be asked"));
+            CompletableFuture.failedFuture(new IOException("no relay is available"));
 
     /** Completes within the limit. Fails with an {@link IOException} whose message says why. */
     CompletableFuture<RpcReply> ask(RelayPort node, String chainId, RpcQuestion question, Duration limit);

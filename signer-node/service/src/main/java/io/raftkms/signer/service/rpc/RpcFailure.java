@@ -30,8 +30,7 @@ final class RpcFailure {
                 .toList();
         for (Throwable cause : causes) {
             if (cause instanceof WebSocketHandshakeException refused) {
-                return "/websocket was answered with HTTP status "
-                        + refused.getResponse().statusCode();
+                return "/websocket returned HTTP status " + refused.getResponse().statusCode();
             }
             if (cause instanceof TooLongException || cause instanceof NoTrustStoreException) {
                 return cause.getMessage();
@@ -50,16 +49,16 @@ final class RpcFailure {
             return "the connection was refused, or the host is unreachable";
         }
         if (has(causes, CertificateException.class)) {
-            return "the TLS certificate is expired, is for another host, or is not from a trusted authority;"
-                    + " name your own CA with rpc_ca or --rpc-ca";
+            return "the TLS certificate has expired, is for a different host, or is not from a trusted CA; to"
+                    + " trust your own CA, use rpc_ca or --rpc-ca";
         }
         if (has(causes, SSLException.class)) {
-            return "the TLS handshake failed; does this port speak https?";
+            return "the TLS handshake failed; check that this port serves https";
         }
         if (has(causes, ProtocolException.class)) {
             return "the answer is not HTTP; is this the node's RPC port?";
         }
-        return "the connection ended before the answer was complete";
+        return "the connection was closed before the answer was complete";
     }
 
     private static boolean has(List<Throwable> causes, Class<? extends Throwable> type) {

@@ -23,7 +23,7 @@ public record RpcQuestion(RpcMethod method, long height, int page) {
                     case VALIDATORS -> height >= 0 && page >= 1 && page <= MOST_PAGES;
                 };
         if (!valid) {
-            throw new IllegalArgumentException("it is no question for a node's RPC");
+            throw new IllegalArgumentException("it is not a valid RPC query");
         }
     }
 

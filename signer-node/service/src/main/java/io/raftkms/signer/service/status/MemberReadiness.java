@@ -59,7 +59,7 @@ record MemberReadiness(
         Optional<NotReady> leaderless = leader.isEmpty()
                 ? Optional.of(NotReady.noLeader(member.self().name(), members, othersAsked))
                 : now.role() == RaftRole.LEADER && !now.ready()
-                        ? Optional.of(new NotReady("the leader is not ready yet", "ask again in a moment"))
+                        ? Optional.of(new NotReady("the leader is not ready yet", "try again in a moment"))
                         : Optional.empty();
         // A listener or a witness signs nothing; it is ready while it follows a leader.
         if (member.self().isWitness() || member.group().listeners().contains(member.self())) {

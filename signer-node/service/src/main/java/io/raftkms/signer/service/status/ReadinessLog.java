@@ -34,7 +34,7 @@ public final class ReadinessLog {
     }
 
     public void start(ScheduledExecutorService scheduler) {
-        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the check of readiness", this::check);
+        PeriodicCheck.start(scheduler, CHECK_INTERVAL, "the readiness check", this::check);
     }
 
     private void check() {
