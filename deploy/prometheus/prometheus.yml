@@ -7,13 +7,15 @@ rule_files:
   - raftkms.rules.yml
 
 scrape_configs:
-  # One job for each cluster: the alerts count its members. Every name begins with raftkms.
+  # Use one job per cluster, because the alerts group members by job. The job name must begin with raftkms.
   - job_name: raftkms
     static_configs:
-      # Members listen on 127.0.0.1 only. Let Prometheus in with `listen` under [http] in raftkms.toml, and nobody else: there is no login.
+      # By default, members listen only on 127.0.0.1. Set `listen` under [http] in raftkms.toml to an address that
+      # Prometheus can reach. There is no authentication, so block other clients with a firewall.
       - targets: ["raftkms-a:26680", "raftkms-b:26680", "raftkms-c:26680"]
 
-  # Relays, if you have any. The name of their job begins with relay; `http` under [relay] in relay.toml lets Prometheus in.
+  # Relays, if you have any. The job name must begin with relay.
+  # Set `http` under [relay] in relay.toml to an address that Prometheus can reach.
   # - job_name: relay
   #   static_configs:
   #     - targets: ["validator-node:26679"]

@@ -1,11 +1,12 @@
-# Alerts for raftkms. One Prometheus job is one cluster, and its name begins with raftkms (prometheus.yml).
-# FILE is the raftkms.toml of a running member. critical: votes are being lost, or one more failure would lose them.
-# The *.test.yml files have cases for and against each alert; chaos-tests/suites/monitoring runs them.
+# Alerts for raftkms. Use one Prometheus job per cluster, with a name that begins with raftkms (see prometheus.yml).
+# The commands in the summaries assume that the member's home directory is /var/lib/raftkms.
+# Severity "critical" means that votes are being lost, or that one more failure would cause that.
+# The *.test.yml files test when each alert fires and when it does not. chaos-tests/suites/monitoring runs them.
 groups:
   - name: raftkms
     rules:
       # The chains that are expected to sign: a member has the key in its configuration, and the key is enrolled and not sealed.
-      # A paused key that has not signed here yet is being prepared. While no member answers, the last known chains stay.
+      # A paused key that has not signed here yet is being prepared. If no member answers, the last known chains are kept.
       - record: raftkms:chain_in_use
         expr: >-
           max by (job, chain) (
@@ -19,7 +20,7 @@ groups:
           or
           max by (job, chain) (raftkms:chain_in_use) and on (job) max by (job) (up{job=~"raftkms.*"}) == 0
 
-      # Rounds count too: a chain that cannot agree stays at its height, while its validators vote on.
+      # Rounds count too: a chain that cannot agree stays at its height, while its validators keep voting.
       - alert: RaftkmsNotSigning
         expr: >-
           max by (job, chain) (raftkms:chain_in_use)
@@ -29,9 +30,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
+          summary: "{{ $labels.chain }}: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
-      # A node that catches up is refused what was signed before, but not for long.
+      # A node that is catching up requests old positions and is refused, but only briefly.
       - alert: RaftkmsVotesRefused
         expr: >-
           sum by (job, chain) (increase(raftkms_requests_total{kind=~"proposal|prevote|precommit", outcome="refused"}[2m])) > 0
@@ -41,9 +42,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: every vote is refused. `raftkms cluster status -c FILE` says why, and which command helps."
+          summary: "{{ $labels.chain }}: every vote is being refused. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
-      # Also while votes are signed. A relay refuses some requests without asking a member.
+      # Fires even if votes are being signed. A relay refuses some requests without asking a member.
       - alert: RaftkmsProposalRefused
         expr: >-
           sum by (job, chain) (increase(raftkms_requests_total{kind="proposal", outcome="refused"}[10m])) > 0
@@ -52,7 +53,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: a proposal was refused, which costs a block. `raftkms cluster status -c FILE` and the log line `refused proposal` say why."
+          summary: "{{ $labels.chain }}: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
 
       # Celestia's raw bytes can be refused while every vote is signed.
       - alert: RaftkmsRawBytesRefused
@@ -63,25 +64,25 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+          summary: "{{ $labels.chain }}: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
 
-      # Needs rpc for the chain. The chain counts these blocks as missed, and jails for them.
+      # Needs rpc for the chain. The chain counts these blocks as missed, and can jail the validator.
       - alert: RaftkmsMissingFromCommits
         expr: max by (job, chain) (raftkms_chain_state{state="missing_from_commits"}) == 1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: votes or proposals are signed, but missing from the commits. `raftkms cluster status -c FILE` says which, and what to check."
+          summary: "{{ $labels.chain }}: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to check."
 
-      # On some networks votes are signed meanwhile, and only the proposals are lost.
+      # On some networks votes are still signed, and only the proposals are lost.
       - alert: RaftkmsNetworkMismatch
         expr: max by (job, chain) (raftkms_chain_state{state="network_mismatch"}) == 1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }} is not served as the network that it is, and loses votes or proposals. `raftkms cluster status -c FILE` names the setting or the upgrade that it needs."
+          summary: "{{ $labels.chain }} is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade it needs."
 
       - alert: RaftkmsNoMember
         expr: max by (job) (up{job=~"raftkms.*"}) == 0
@@ -89,7 +90,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "No member of {{ $labels.job }} answers, so nothing tells whether it signs. Start them; if they run, open their HTTP ports to Prometheus."
+          summary: "No member of {{ $labels.job }} is reachable, so its signing status is unknown. Start the members. If they are running, open their HTTP ports to Prometheus."
 
       - alert: RaftkmsNotWatched
         expr: absent(up{job=~"raftkms.*"})
@@ -97,7 +98,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Prometheus asks no raftkms member, so no other alert can fire. Its configuration needs a job whose name begins with raftkms."
+          summary: "Prometheus is not scraping any raftkms member, so no other alert can fire. Add a job whose name begins with raftkms."
 
       - alert: RaftkmsNoLeader
         expr: max by (job) (raftkms_leader) == 0
@@ -105,7 +106,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} has no leader and signs nothing. `raftkms cluster status -c FILE` names the members that are missing: start them."
+          summary: "{{ $labels.job }} has no leader and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are missing, and start them."
 
       - alert: RaftkmsMemberDown
         expr: up{job=~"raftkms.*"} == 0
@@ -113,16 +114,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} does not answer. Start it there; if its disk is lost, run `raftkms cluster replace` within the day."
+          summary: "{{ $labels.instance }} is unreachable. Start the member. If its disk is lost, replace the member within a day with `raftkms cluster replace`."
 
-      # Also when a majority would remain, but without the key or with too few shares.
+      # Also fires when a majority would remain, but without the key or with too few shares.
       - alert: RaftkmsQuorumAtRisk
         expr: max by (job) (raftkms_failures_tolerated) == 0
         for: 10m
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} stops signing if one more member fails. `raftkms cluster status -c FILE` names the members that are unreachable, or lack a key or share."
+          summary: "{{ $labels.job }} will stop signing if one more member fails. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are unreachable or lack a key or share."
 
       # While a cluster changes to shares, its whole keys still sign, and a member may fail.
       - alert: RaftkmsTooFewShares
@@ -133,7 +134,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.job }} has too few shares of key {{ $labels.address }} to sign. Start the members that `raftkms cluster status -c FILE` shows without an answer."
+          summary: "{{ $labels.job }} has too few shares of key {{ $labels.address }} to sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are unreachable, and start them."
 
       - alert: RaftkmsShareDoesNotFit
         expr: >-
@@ -143,7 +144,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has no share of key {{ $labels.address }} that fits the others, or cannot reach them. `raftkms cluster status -c FILE` says what to do."
+          summary: "{{ $labels.instance }} has no matching share of key {{ $labels.address }}, or cannot reach the other members. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to do."
 
       - alert: RaftkmsResharingUnfinished
         expr: max by (job, address) (raftkms_shares_unfinished) > 0
@@ -151,7 +152,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} still keeps old shares of key {{ $labels.address }}. Start all members; `raftkms cluster status -c FILE` says what else to do."
+          summary: "{{ $labels.job }} still holds old shares of key {{ $labels.address }}. Start all members, then run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see any remaining steps."
 
       - alert: RaftkmsRemovedShareFits
         expr: max by (job, address) (raftkms_shares_former_holders) > 0
@@ -159,7 +160,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A member that was removed from {{ $labels.job }} still has a share of key {{ $labels.address }} that fits. `raftkms cluster status -c FILE` says how to replace the shares."
+          summary: "A member that was removed from {{ $labels.job }} still holds a usable share of key {{ $labels.address }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see how to replace the shares."
 
       - alert: RaftkmsShareNotSaved
         expr: raftkms_shares_unsaved > 0
@@ -167,7 +168,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} has its share of key {{ $labels.address }} only in memory. Do not restart it: make the share file writable. `raftkms cluster status -c FILE` names the file."
+          summary: "{{ $labels.instance }} holds its share of key {{ $labels.address }} only in memory. Do not restart the member. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to find the share file, and make it writable."
 
       - alert: RaftkmsLinkDown
         expr: >-
@@ -177,7 +178,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} cannot reach a validator node of {{ $labels.chain }}. The ERROR in `raftkms cluster status -c FILE` says why."
+          summary: "{{ $labels.instance }} cannot reach a validator node of {{ $labels.chain }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
 
       - alert: RaftkmsSlowSignatures
         expr: histogram_quantile(0.99, sum by (job, chain, le) (rate(raftkms_signature_seconds_bucket[5m]))) > 0.5
@@ -185,7 +186,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: 1 in 100 signatures takes over 0.5 s. If fsync on the leader is slow, run `raftkms cluster transfer -c FILE` there."
+          summary: "{{ $labels.chain }}: the p99 signing latency is above 0.5 s. If fsync is slow on the leader, run `raftkms cluster transfer -c /var/lib/raftkms/raftkms.toml` on its host."
 
       # The level at which members warn by default: warn_free_mb under [disk].
       - alert: RaftkmsDiskSpaceLow
@@ -194,21 +195,21 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has {{ $value | humanize1024 }}B left for data/. Free some, or run `raftkms cluster drain -c FILE` there and enlarge the disk."
+          summary: "{{ $labels.instance }} has only {{ $value | humanize1024 }}B left for its data directory. Free up space, or run `raftkms cluster drain -c /var/lib/raftkms/raftkms.toml` on that host and enlarge the disk."
 
       - alert: RaftkmsCertificateExpires
         expr: raftkms_certificate_seconds_left < 14 * 86400
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }}: certificate expires in {{ $value | humanizeDuration }}. Renew it: `raftkms cluster cert request -c FILE` there is the first step."
+          summary: "{{ $labels.instance }}: the certificate expires in {{ $value | humanizeDuration }}. To renew it, first run `raftkms cluster cert request -c /var/lib/raftkms/raftkms.toml` on that host."
 
       - alert: RaftkmsCaExpires
         expr: min by (job) (raftkms_ca_seconds_left) < 60 * 86400
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }}: the CA expires in {{ $value | humanizeDuration }}. Make a new one: `raftkms cluster cert new-ca --ca ca --out ca2`."
+          summary: "{{ $labels.job }}: the CA certificate expires in {{ $value | humanizeDuration }}. Create a new CA with `raftkms cluster cert new-ca --ca ca --out ca2`."
 
       # Certificates are checked against this clock. Prometheus' own clock is the reference.
       - alert: RaftkmsClockOff
@@ -217,9 +218,9 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }}: clock is off by {{ $value | humanizeDuration }}. Repair NTP there, then check `raftkms cluster cert show -c FILE`."
+          summary: "{{ $labels.instance }}: the clock is off by {{ $value | humanizeDuration }}. Fix NTP on that host, then check the certificates with `raftkms cluster cert show -c /var/lib/raftkms/raftkms.toml`."
 
-      # In this rule and in RaftkmsWrongChain, the second half is for members of a release whose counters name no chain.
+      # In this rule and in RaftkmsWrongChain, the second half is for members on older releases, whose counters have no chain label.
       - alert: RaftkmsConflict
         expr: >-
           sum by (job, chain) (increase(raftkms_unsigned_total{code="conflict"}[10m])) > 0
@@ -228,14 +229,14 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
+          summary: "{{ $labels.job }} refused to sign twice at one position{{ with $labels.chain }} of {{ . }}{{ end }}. Run `raftkms audit conflicts -c /var/lib/raftkms/raftkms.toml` to see which node sent the request, and look for a second node that uses the key."
 
       - alert: RaftkmsCopiedKey
         expr: sum by (job, chain) (increase(raftkms_commits_total{result="foreign"}[1h])) > 0
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.chain }}: another signer uses the key. Stop it for good; until it is found, `raftkms pause -c FILE` stops the key here."
+          summary: "{{ $labels.chain }}: another signer is using the key. Stop that signer permanently. Until you find it, stop signing here with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
 
       - alert: RaftkmsWrongChain
         expr: >-
@@ -245,7 +246,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }}: a validator node{{ with $labels.chain }} of {{ . }}{{ end }} asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
+          summary: "{{ $labels.instance }}: a validator node{{ with $labels.chain }} of {{ . }}{{ end }} is sending requests for a different chain. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
 
       # Without a leader, a member may not know yet which keys are enrolled.
       - alert: RaftkmsKeyNotEnrolled
@@ -254,7 +255,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: key {{ $labels.address }} is not enrolled and signs nothing. `raftkms cluster status -c FILE` has the next command."
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is not enrolled and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the next step."
 
       # A sealed key was moved out on purpose, so its alert ends after six hours.
       - alert: RaftkmsKeyStopped
@@ -268,23 +269,23 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If paused, find out why, then `raftkms resume`; if sealed, take it out of raftkms.toml."
+          summary: "{{ $labels.chain }}: key {{ $labels.address }} is paused or sealed. If it is paused, find out why before you run `raftkms resume`. If it is sealed, remove it from raftkms.toml."
 
-      # Longer than planned work on a host.
+      # One hour is longer than typical host maintenance.
       - alert: RaftkmsDrained
         expr: raftkms_drained == 1
         for: 1h
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has been drained for an hour and does not lead. After the work there, run `raftkms cluster undrain -c FILE` on it."
+          summary: "{{ $labels.instance }} has been drained for an hour and does not lead. When maintenance is finished, run `raftkms cluster undrain -c /var/lib/raftkms/raftkms.toml` on that host."
 
       - alert: RaftkmsRestartLoop
         expr: changes(process_start_time_seconds{job=~"raftkms.*"}[15m]) > 2
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} restarts again and again. Its log has a code RK-nnnn for docs/messages.md; `raftkms config check FILE` finds mistakes in the configuration."
+          summary: "{{ $labels.instance }} keeps restarting. Look up the RK code from its log in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
 
   - name: raftkms-relays
     rules:
@@ -294,18 +295,18 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Relay {{ $labels.instance }} does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
+          summary: "Relay {{ $labels.instance }} is unreachable, so its nodes may have no signer. Check `journalctl -u raftkms-relay` on that host."
 
-      # In this rule and in RaftkmsRelayLinkDown, the second half is for relays of a release whose gauges name no chain.
+      # In this rule and in RaftkmsRelayLinkDown, the second half is for relays on older releases, whose gauges have no chain label.
       - alert: RaftkmsRelayNotReady
         expr: raftkms_relay_cluster_ready == 0 or (raftkms_relay_ready == 0 unless raftkms_relay_cluster_ready)
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "Relay {{ $labels.instance }} gets no signatures. Its /readyz says why."
+          summary: "Relay {{ $labels.instance }} cannot get signatures. Its /readyz endpoint shows why."
 
-      # A chain that is being prepared, is paused or was moved out is left to the alerts of the members.
+      # A chain that is being prepared, is paused or was moved out is covered by the members' alerts.
       - alert: RaftkmsRelayChainNotReady
         expr: >-
           max by (job, instance, chain) (raftkms_relay_chain_not_ready{code!~"not_enrolled|paused|sealed|key_not_configured"})
@@ -314,7 +315,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "Relay {{ $labels.instance }} gets no signatures for {{ $labels.chain }}. `raftkms cluster status -c FILE` on a member has the cause and the command that helps."
+          summary: "Relay {{ $labels.instance }} cannot get signatures for {{ $labels.chain }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
 
       - alert: RaftkmsRelayLinkDown
         expr: >-
@@ -326,7 +327,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "A validator node{{ with $labels.chain }} of {{ . }}{{ end }} does not ask relay {{ $labels.instance }}. `raftkms cluster status -c FILE` on a member shows the link and its error."
+          summary: "A validator node{{ with $labels.chain }} of {{ . }}{{ end }} is not sending requests to relay {{ $labels.instance }}. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
 
       - alert: RaftkmsRelayCertificateExpires
         expr: raftkms_relay_certificate_seconds_left < 14 * 86400

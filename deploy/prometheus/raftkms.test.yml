@@ -25,7 +25,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
   - name: "not RaftkmsNotSigning: one chain signs, the key of another was moved out"
     interval: 15s
@@ -87,7 +87,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
       - alertname: RaftkmsNoMember
         eval_time: 20m
         exp_alerts:
@@ -95,7 +95,7 @@ tests:
               severity: critical
               job: raftkms
             exp_annotations:
-              summary: "No member of raftkms answers, so nothing tells whether it signs. Start them; if they run, open their HTTP ports to Prometheus."
+              summary: "No member of raftkms is reachable, so its signing status is unknown. Start the members. If they are running, open their HTTP ports to Prometheus."
 
   - name: "RaftkmsNotSigning: for a chain that was paused, not for one that is being prepared"
     interval: 15s
@@ -131,7 +131,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: nothing signed for 3 minutes. Its line in `raftkms cluster status -c FILE` has the cause and the command that helps."
+              summary: "one: nothing has been signed for 3 minutes. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
       - alertname: RaftkmsLinkDown
         eval_time: 10m
         exp_alerts: []
@@ -163,7 +163,7 @@ tests:
           - exp_labels:
               severity: critical
             exp_annotations:
-              summary: "Prometheus asks no raftkms member, so no other alert can fire. Its configuration needs a job whose name begins with raftkms."
+              summary: "Prometheus is not scraping any raftkms member, so no other alert can fire. Add a job whose name begins with raftkms."
 
   - name: "RaftkmsVotesRefused: none is signed"
     interval: 15s
@@ -181,7 +181,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: every vote is refused. `raftkms cluster status -c FILE` says why, and which command helps."
+              summary: "one: every vote is being refused. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the cause and the fix."
 
   - name: "not RaftkmsVotesRefused: a second node lags, and the first is signed for"
     interval: 15s
@@ -213,7 +213,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: a proposal was refused, which costs a block. `raftkms cluster status -c FILE` and the log line `refused proposal` say why."
+              summary: "one: a proposal was refused, so the validator lost a block. To see why, run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` or search the log for `refused proposal`."
       - alertname: RaftkmsProposalRefused
         eval_time: 20m
         exp_alerts: []
@@ -237,7 +237,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
       - alertname: RaftkmsProposalRefused
         eval_time: 5m
         exp_alerts: []
@@ -256,7 +256,7 @@ tests:
               job: relay
               chain: one
             exp_annotations:
-              summary: "one: raw bytes were refused, so the node cannot send its compact blocks. `raftkms cluster status -c FILE` says why."
+              summary: "one: a request to sign raw bytes was refused, so the node cannot send its compact blocks. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see why."
 
   - name: "RaftkmsMissingFromCommits: for one chain it lasts, for another it passes"
     interval: 15s
@@ -274,7 +274,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: votes or proposals are signed, but missing from the commits. `raftkms cluster status -c FILE` says which, and what to check."
+              summary: "one: votes or proposals are signed, but are missing from the commits. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to check."
 
   - name: "RaftkmsNetworkMismatch: one chain lacks its setting, another gets it"
     interval: 15s
@@ -292,7 +292,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one is not served as the network that it is, and loses votes or proposals. `raftkms cluster status -c FILE` names the setting or the upgrade that it needs."
+              summary: "one is losing votes or proposals because of a network mismatch. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which setting or upgrade it needs."
 
   - name: "RaftkmsNoLeader: nobody leads"
     interval: 15s
@@ -309,7 +309,7 @@ tests:
               severity: critical
               job: raftkms
             exp_annotations:
-              summary: "raftkms has no leader and signs nothing. `raftkms cluster status -c FILE` names the members that are missing: start them."
+              summary: "raftkms has no leader and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are missing, and start them."
 
   - name: "not RaftkmsNoLeader: leadership moves"
     interval: 15s
@@ -339,7 +339,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 does not answer. Start it there; if its disk is lost, run `raftkms cluster replace` within the day."
+              summary: "a:26680 is unreachable. Start the member. If its disk is lost, replace the member within a day with `raftkms cluster replace`."
 
   - name: "not RaftkmsMemberDown: a member restarts"
     interval: 15s
@@ -364,7 +364,7 @@ tests:
               severity: critical
               job: raftkms
             exp_annotations:
-              summary: "raftkms stops signing if one more member fails. `raftkms cluster status -c FILE` names the members that are unreachable, or lack a key or share."
+              summary: "raftkms will stop signing if one more member fails. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are unreachable or lack a key or share."
 
   - name: "not RaftkmsQuorumAtRisk: a new leader has not heard the others yet"
     interval: 15s
@@ -394,7 +394,7 @@ tests:
               job: raftkms
               address: AB12
             exp_annotations:
-              summary: "raftkms has too few shares of key AB12 to sign. Start the members that `raftkms cluster status -c FILE` shows without an answer."
+              summary: "raftkms has too few shares of key AB12 to sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see which members are unreachable, and start them."
 
   - name: "not RaftkmsTooFewShares: only the first member has changed to a share"
     interval: 15s
@@ -447,7 +447,7 @@ tests:
               instance: c:26680
               address: AB12
             exp_annotations:
-              summary: "c:26680 has no share of key AB12 that fits the others, or cannot reach them. `raftkms cluster status -c FILE` says what to do."
+              summary: "c:26680 has no matching share of key AB12, or cannot reach the other members. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see what to do."
 
   - name: "not RaftkmsShareDoesNotFit: a new member is repaired in time"
     interval: 15s
@@ -493,7 +493,7 @@ tests:
               job: raftkms
               address: AB12
             exp_annotations:
-              summary: "raftkms still keeps old shares of key AB12. Start all members; `raftkms cluster status -c FILE` says what else to do."
+              summary: "raftkms still holds old shares of key AB12. Start all members, then run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see any remaining steps."
 
   - name: "not RaftkmsResharingUnfinished: a refresh is running"
     interval: 15s
@@ -519,7 +519,7 @@ tests:
               job: raftkms
               address: AB12
             exp_annotations:
-              summary: "A member that was removed from raftkms still has a share of key AB12 that fits. `raftkms cluster status -c FILE` says how to replace the shares."
+              summary: "A member that was removed from raftkms still holds a usable share of key AB12. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see how to replace the shares."
 
   - name: "not RaftkmsRemovedShareFits: the members refresh after a removal"
     interval: 15s
@@ -546,7 +546,7 @@ tests:
               instance: a:26680
               address: AB12
             exp_annotations:
-              summary: "a:26680 has its share of key AB12 only in memory. Do not restart it: make the share file writable. `raftkms cluster status -c FILE` names the file."
+              summary: "a:26680 holds its share of key AB12 only in memory. Do not restart the member. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to find the share file, and make it writable."
 
   - name: "not RaftkmsShareNotSaved: the file was written back"
     interval: 15s
@@ -577,7 +577,7 @@ tests:
               instance: a:26680
               chain: one
             exp_annotations:
-              summary: "a:26680 cannot reach a validator node of one. The ERROR in `raftkms cluster status -c FILE` says why."
+              summary: "a:26680 cannot reach a validator node of one. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` and check the ERROR column."
 
   - name: "not RaftkmsLinkDown: a link waits for its turn"
     interval: 15s
@@ -611,7 +611,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: 1 in 100 signatures takes over 0.5 s. If fsync on the leader is slow, run `raftkms cluster transfer -c FILE` there."
+              summary: "one: the p99 signing latency is above 0.5 s. If fsync is slow on the leader, run `raftkms cluster transfer -c /var/lib/raftkms/raftkms.toml` on its host."
 
   - name: "not RaftkmsSlowSignatures: all take up to 0.5 s"
     interval: 15s
@@ -639,7 +639,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 has 512MiB left for data/. Free some, or run `raftkms cluster drain -c FILE` there and enlarge the disk."
+              summary: "a:26680 has only 512MiB left for its data directory. Free up space, or run `raftkms cluster drain -c /var/lib/raftkms/raftkms.toml` on that host and enlarge the disk."
 
   - name: "not RaftkmsDiskSpaceLow: two gigabytes are left"
     interval: 15s
@@ -665,7 +665,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680: certificate expires in 10d 0h 0m 0s. Renew it: `raftkms cluster cert request -c FILE` there is the first step."
+              summary: "a:26680: the certificate expires in 10d 0h 0m 0s. To renew it, first run `raftkms cluster cert request -c /var/lib/raftkms/raftkms.toml` on that host."
 
   - name: "not RaftkmsCertificateExpires: a year is left"
     interval: 15s
@@ -692,7 +692,7 @@ tests:
               severity: warning
               job: raftkms
             exp_annotations:
-              summary: "raftkms: the CA expires in 30d 0h 0m 0s. Make a new one: `raftkms cluster cert new-ca --ca ca --out ca2`."
+              summary: "raftkms: the CA certificate expires in 30d 0h 0m 0s. Create a new CA with `raftkms cluster cert new-ca --ca ca --out ca2`."
 
   - name: "not RaftkmsCaExpires: a year is left"
     interval: 15s
@@ -718,7 +718,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680: clock is off by 1m 0s. Repair NTP there, then check `raftkms cluster cert show -c FILE`."
+              summary: "a:26680: the clock is off by 1m 0s. Fix NTP on that host, then check the certificates with `raftkms cluster cert show -c /var/lib/raftkms/raftkms.toml`."
 
   - name: "not RaftkmsClockOff: the clock is a second ahead"
     interval: 15s
@@ -743,7 +743,7 @@ tests:
               severity: warning
               job: raftkms
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
+              summary: "raftkms refused to sign twice at one position. Run `raftkms audit conflicts -c /var/lib/raftkms/raftkms.toml` to see which node sent the request, and look for a second node that uses the key."
 
   - name: "RaftkmsConflict: once, and with the chain if a counter names it"
     interval: 15s
@@ -761,7 +761,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "raftkms refused to sign twice at one position of one. `raftkms audit conflicts -c FILE` names the node that asked: look for a second node with the key."
+              summary: "raftkms refused to sign twice at one position of one. Run `raftkms audit conflicts -c /var/lib/raftkms/raftkms.toml` to see which node sent the request, and look for a second node that uses the key."
 
   - name: "not RaftkmsConflict: a node that lags asked again"
     interval: 15s
@@ -789,7 +789,7 @@ tests:
               job: raftkms
               chain: one
             exp_annotations:
-              summary: "one: another signer uses the key. Stop it for good; until it is found, `raftkms pause -c FILE` stops the key here."
+              summary: "one: another signer is using the key. Stop that signer permanently. Until you find it, stop signing here with `raftkms pause -c /var/lib/raftkms/raftkms.toml`."
 
   - name: "not RaftkmsCopiedKey: votes are late"
     interval: 15s
@@ -817,7 +817,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680: a validator node asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
+              summary: "a:26680: a validator node is sending requests for a different chain. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
 
   - name: "RaftkmsWrongChain: once, and with the chain if a counter names it"
     interval: 15s
@@ -836,7 +836,7 @@ tests:
               instance: a:26680
               chain: one
             exp_annotations:
-              summary: "a:26680: a validator node of one asks for another chain. `raftkms cluster status -c FILE` names both: correct raftkms.toml there."
+              summary: "a:26680: a validator node of one is sending requests for a different chain. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see both chain ids, and correct raftkms.toml on that member."
 
   - name: "not RaftkmsWrongChain: that was corrected long ago"
     interval: 15s
@@ -867,7 +867,7 @@ tests:
               chain: one
               address: AB12
             exp_annotations:
-              summary: "one: key AB12 is not enrolled and signs nothing. `raftkms cluster status -c FILE` has the next command."
+              summary: "one: key AB12 is not enrolled and cannot sign. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` to see the next step."
 
   - name: "not RaftkmsKeyNotEnrolled: there is no leader, and nobody knows"
     interval: 15s
@@ -898,7 +898,7 @@ tests:
               chain: one
               address: AB12
             exp_annotations:
-              summary: "one: key AB12 is paused or sealed. If paused, find out why, then `raftkms resume`; if sealed, take it out of raftkms.toml."
+              summary: "one: key AB12 is paused or sealed. If it is paused, find out why before you run `raftkms resume`. If it is sealed, remove it from raftkms.toml."
 
   - name: "not RaftkmsKeyStopped: a pause of two minutes"
     interval: 15s
@@ -926,7 +926,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 has been drained for an hour and does not lead. After the work there, run `raftkms cluster undrain -c FILE` on it."
+              summary: "a:26680 has been drained for an hour and does not lead. When maintenance is finished, run `raftkms cluster undrain -c /var/lib/raftkms/raftkms.toml` on that host."
 
   - name: "not RaftkmsDrained: half an hour of work"
     interval: 1m
@@ -952,7 +952,7 @@ tests:
               job: raftkms
               instance: a:26680
             exp_annotations:
-              summary: "a:26680 restarts again and again. Its log has a code RK-nnnn for docs/messages.md; `raftkms config check FILE` finds mistakes in the configuration."
+              summary: "a:26680 keeps restarting. Look up the RK code from its log in docs/reference/messages.md. To check its configuration, run `raftkms config check /var/lib/raftkms/raftkms.toml`."
 
   - name: "not RaftkmsRestartLoop: an upgrade"
     interval: 15s
@@ -978,7 +978,7 @@ tests:
               job: relay
               instance: node:26679
             exp_annotations:
-              summary: "Relay node:26679 does not answer, and its nodes may have no signer. Look at `journalctl -u raftkms-relay` there."
+              summary: "Relay node:26679 is unreachable, so its nodes may have no signer. Check `journalctl -u raftkms-relay` on that host."
 
   - name: "not RaftkmsRelayDown"
     interval: 15s
@@ -1004,7 +1004,7 @@ tests:
               job: relay
               instance: node:26679
             exp_annotations:
-              summary: "Relay node:26679 gets no signatures. Its /readyz says why."
+              summary: "Relay node:26679 cannot get signatures. Its /readyz endpoint shows why."
 
   - name: "not RaftkmsRelayNotReady"
     interval: 15s
@@ -1034,7 +1034,7 @@ tests:
               job: relay
               instance: node:26679
             exp_annotations:
-              summary: "Relay node:26679 gets no signatures. Its /readyz says why."
+              summary: "Relay node:26679 cannot get signatures. Its /readyz endpoint shows why."
       - alertname: RaftkmsRelayChainNotReady
         eval_time: 2m
         exp_alerts: []
@@ -1060,7 +1060,7 @@ tests:
               chain: one
               instance: node:26679
             exp_annotations:
-              summary: "Relay node:26679 gets no signatures for one. `raftkms cluster status -c FILE` on a member has the cause and the command that helps."
+              summary: "Relay node:26679 cannot get signatures for one. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the cause and the fix."
       - alertname: RaftkmsRelayNotReady
         eval_time: 2m
         exp_alerts: []
@@ -1090,7 +1090,7 @@ tests:
               chain: one
               instance: node:26679
             exp_annotations:
-              summary: "A validator node of one does not ask relay node:26679. `raftkms cluster status -c FILE` on a member shows the link and its error."
+              summary: "A validator node of one is not sending requests to relay node:26679. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
 
   - name: "RaftkmsRelayLinkDown"
     interval: 15s
@@ -1108,7 +1108,7 @@ tests:
               job: relay
               instance: node:26679
             exp_annotations:
-              summary: "A validator node does not ask relay node:26679. `raftkms cluster status -c FILE` on a member shows the link and its error."
+              summary: "A validator node is not sending requests to relay node:26679. Run `raftkms cluster status -c /var/lib/raftkms/raftkms.toml` on a member to see the link and its error."
 
   - name: "not RaftkmsRelayLinkDown"
     interval: 15s

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class ConfigurationDocumentTest {
     @Test
     void pageIsWhatTheDeclarationsSay() throws IOException {
-        GeneratedPage.assertUpToDate("configuration.md", ConfigurationDocument.text(), getClass());
+        GeneratedPage.assertUpToDate("reference/configuration.md", ConfigurationDocument.text(), getClass());
     }
 
     @Test
@@ -25,6 +25,8 @@ class ConfigurationDocumentTest {
 
     @Test
     void everyKeyIsExplained() {
-        assertThat(ConfigurationDocument.text()).doesNotContain("|  |  |").contains("`[[cluster.member]]`");
+        assertThat(ConfigurationDocument.text())
+                .doesNotContainPattern("(?m)^\\| `\\w+` \\|  \\|")
+                .contains("`[[cluster.member]]`");
     }
 }

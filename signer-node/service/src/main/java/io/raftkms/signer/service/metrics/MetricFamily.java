@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Every family of metrics that a member or a relay shows. Nothing can be registered that is missing here, and docs/metrics.md is
+ * Every family of metrics that a member or a relay shows. Nothing can be registered that is missing here, and docs/reference/metrics.md is
  * made from it. Names, types and labels are final, because operators' alerts and dashboards use them. A new label may
  * only have chains, members, or a few fixed words as values, so that there are never many series.
  */

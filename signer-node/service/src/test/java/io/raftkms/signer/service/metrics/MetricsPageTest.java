@@ -7,6 +7,6 @@ import org.junit.jupiter.api.Test;
 class MetricsPageTest {
     @Test
     void pageIsWhatTheTableSays() throws IOException {
-        GeneratedPage.assertUpToDate("metrics.md", MetricsPage.text(), getClass());
+        GeneratedPage.assertUpToDate("reference/metrics.md", MetricsPage.text(), getClass());
     }
 }

@@ -309,7 +309,7 @@ class NetworkStatusTest {
 
     private void assertMissing(String cause) {
         assertThat(line().chainState()).isEqualTo(ChainState.MISSING_FROM_COMMITS);
-        assertThat(report().sentence()).startsWith("NOT SIGNING").contains(cause, "docs/networks.md");
+        assertThat(report().sentence()).startsWith("NOT SIGNING").contains(cause, "docs/reference/networks.md");
     }
 
     private void set(String network) {

@@ -112,13 +112,15 @@ function note(status, live, shown) {
       .filter(one => shown.some(chain => chain.chain_id === one.chain_id))
       .map(
         one =>
-          ` Votes of ${one.chain_id} that ${member.name} guessed: ${number(one.right)} right,` +
+          ` Votes guessed by ${member.name} on ${one.chain_id}: ${number(one.right)} right,` +
           ` ${number(one.late)} late, ${number(one.wrong)} wrong.`,
       ),
   );
   return (
-    `Missed blocks need rpc. The last four columns count requests since each member's start` +
-    `${silent.length === 0 ? '' : `, without those of ${silent.join(', ')}`}.` +
-    ` Late: signed after more than ${duration(live.late_ms)}. Unanswered: the node asks again.${guesses.join('')}`
+    `Missed blocks are shown only for chains with the rpc setting.` +
+    ` The last four columns count requests since each member started` +
+    `${silent.length === 0 ? '' : `, excluding ${silent.join(', ')}`}.` +
+    ` Late: signed after more than ${duration(live.late_ms)}.` +
+    ` Unanswered: no response was sent, so the node retries.${guesses.join('')}`
   );
 }

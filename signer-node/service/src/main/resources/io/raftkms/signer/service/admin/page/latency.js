@@ -206,5 +206,5 @@ function span(live, periods, name) {
   const slowest = Math.max(0, ...live.members.flatMap(member => member.slowest_ms.slice(0, periods)));
   return requests === 0
     ? `${name}: no requests.`
-    : `${name}: ${number(requests)} requests, the slowest ${duration(slowest)}.`;
+    : `${name}: ${number(requests)} requests, the slowest took ${duration(slowest)}.`;
 }

@@ -11,8 +11,8 @@ export function showLeaders(status, live) {
   write(
     find('#leaders .note'),
     live.leaders.length === 0
-      ? `Member ${status.self} has seen no leader since its start.`
-      : `As member ${status.self} saw them since its start.`,
+      ? `Member ${status.self} has not seen a leader since it started.`
+      : `Leaders that member ${status.self} has seen since it started.`,
   );
   fillList(
     find('#leaders ol'),

@@ -31,7 +31,7 @@ function show(status, live) {
   document.title = `${signing ? 'SIGNING' : `${summary.signing} of ${summary.total} sign`} ${status.cluster_id}`;
   write(
     find('#source'),
-    `Cluster ${status.cluster_id} as member ${status.self} sees it at ${clock(0)}, term ${status.term}`,
+    `Cluster ${status.cluster_id}, reported by member ${status.self} at ${clock(0)}, Raft term ${status.term}`,
   );
   find('#facts').hidden = false;
   chains.show(status, live);
@@ -51,7 +51,7 @@ function healthy(status) {
 /** The old facts stay on the page, with the time at which they were true. */
 function showSilence() {
   const since = answeredAt === null ? '' : ` since ${clock(Date.now() - answeredAt)}`;
-  const sentence = `UNKNOWN: this member has not answered${since}: open the page of another member`;
+  const sentence = `UNKNOWN: this member has not answered${since}. Open the web UI of another member`;
   say(sentence, sentence, 'idle');
   explain(null, null);
   write(find('#health'), '');

@@ -46,7 +46,7 @@ const LIMIT_MS = 5000;
 async function ask(path) {
   const answer = await fetch(path, { cache: 'no-store', signal: AbortSignal.timeout(LIMIT_MS) });
   if (!answer.ok) {
-    throw new Error(`${path} was answered with status ${answer.status}`);
+    throw new Error(`${path} returned status ${answer.status}`);
   }
   return answer.json();
 }

@@ -116,7 +116,7 @@ function linkState(link) {
  * @param {import('./reports.js').Status} status
  */
 export function showTolerance({ tolerance }) {
-  const sites = tolerance.needed_sites.map(site => ` Signing stops without site ${site}.`).join('');
+  const sites = tolerance.needed_sites.map(site => ` Signing stops if site ${site} fails.`).join('');
   const text = `Tolerance: ${tolerance.sentence}.${sites}`;
   write(find('#tolerance'), tolerance.may_fail > 0 ? text : { text, shade: 'bad' });
   fillTable(

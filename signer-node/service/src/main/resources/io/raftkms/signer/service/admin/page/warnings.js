@@ -42,7 +42,9 @@ function ofMember(member) {
     return [
       {
         what: `${on} does not answer.`,
-        help: `Start it on its host (systemctl start raftkms, or raftkms start with its raftkms.toml as its user), or check the network to ${member.address}.`,
+        help:
+          "Start it on its host: run systemctl start raftkms, or raftkms start as the member's user." +
+          ` If it is already running, check the connection to ${member.address}.`,
       },
     ];
   }
@@ -53,21 +55,21 @@ function ofMember(member) {
     warnings.push({
       what: `${on}: ${facts.certificate.warning}.`,
       help:
-        `Renew it, starting with raftkms cluster cert request -c ${file} on that member;` +
-        ' the certificate of the CA with raftkms cluster cert new-ca.',
+        `To renew the member's certificate, first run raftkms cluster cert request -c ${file} on its host.` +
+        ' To renew the CA certificate, use raftkms cluster cert new-ca.',
     });
   }
   if (facts.disk?.warning) {
-    warnings.push({ what: `${on}: ${facts.disk.warning}.`, help: 'Free space on the file system of its data/.' });
+    warnings.push({ what: `${on}: ${facts.disk.warning}.`, help: 'Free up space for its data directory.' });
   }
   if (facts.place?.drained) {
     warnings.push({
       what: `${on} is drained and does not lead.`,
-      help: `When the work on its host is done, run there: raftkms cluster undrain -c ${file}`,
+      help: `When maintenance is finished, run this on its host: raftkms cluster undrain -c ${file}`,
     });
   }
   for (const drift of facts.place?.drift ?? []) {
-    warnings.push({ what: `${on}: ${drift}.`, help: 'Correct its raftkms.toml; it counts from the next start on.' });
+    warnings.push({ what: `${on}: ${drift}.`, help: 'Correct its raftkms.toml. Changes apply at the next start.' });
   }
   for (const line of facts.commits ?? []) {
     warnings.push({ what: sentence(line), help: '' });
@@ -85,5 +87,5 @@ function ofMember(member) {
  * @returns {Warning}
  */
 function ofComingPause(key) {
-  return { what: `The key of chain ${key.chain_id} is paused from height ${key.paused_from} on.`, help: '' };
+  return { what: `The key of chain ${key.chain_id} will be paused from height ${key.paused_from}.`, help: '' };
 }
