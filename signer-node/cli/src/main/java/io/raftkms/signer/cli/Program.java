@@ -29,7 +29,7 @@ import picocli.CommandLine;
 
 /** The commands of raftkms. */
 public final class Program {
-    /** In the order of the help text. */
+    /** {@link CommandIndex} arranges them for the help text. */
     private static final List<Class<?>> COMMANDS = List.of(
             DemoCommand.class,
             InitCommand.class,
@@ -58,6 +58,8 @@ public final class Program {
 
     /** The command line, ready to {@code execute} these arguments. */
     public static CommandLine commandLine(Environment environment, String... arguments) {
-        return new CommandTree(COMMANDS).commandLine(environment, arguments);
+        CommandLine commandLine = new CommandTree(COMMANDS).commandLine(environment, arguments);
+        CommandIndex.addTo(commandLine);
+        return commandLine;
     }
 }

@@ -1,0 +1,40 @@
+package io.raftkms.signer.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.raftkms.signer.cli.console.Environment;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+class CommandIndexTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "cluster", "chain", "state"})
+    void helpListsEveryCommandOnceOnOneLine(String group, @TempDir Path directory) {
+        CommandLine root = Program.commandLine(Environment.ofProcess(), group);
+        CommandLine command = group.isEmpty() ? root : root.getSubcommands().get(group);
+
+        String help = CommandRun.line(directory, (group + " --help").strip()).out();
+
+        List<String> rows = help.lines()
+                .dropWhile(line -> !line.isEmpty())
+                .filter(line -> line.startsWith(" "))
+                .toList();
+        assertThat(rows)
+                .as("the entries of CommandIndex")
+                .allMatch(row -> row.length() <= 80)
+                .map(row -> row.strip().split(" ", 2)[0])
+                .containsExactlyInAnyOrderElementsOf(command.getSubcommands().keySet());
+        assertThat(CommandIndex.tasks(command)).allMatch(task -> help.contains("\n" + task.title() + ":\n"));
+    }
+
+    @Test
+    void runningACommandCreatesNoOtherCommand() {
+        assertThat(Program.commandLine(Environment.ofProcess(), "start").getSubcommands())
+                .containsOnlyKeys("start");
+    }
+}
