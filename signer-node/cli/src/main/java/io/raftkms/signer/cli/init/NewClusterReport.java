@@ -6,14 +6,17 @@ import io.raftkms.signer.cli.console.Text;
 import io.raftkms.signer.cli.home.ClusterHomes;
 import io.raftkms.signer.cli.home.ClusterHomes.MemberPlan;
 import io.raftkms.signer.cli.home.ClusterPlan;
+import io.raftkms.signer.cli.home.HomeLayout;
 import io.raftkms.signer.cli.home.HostScripts;
 import io.raftkms.signer.cli.home.NoiseIdentities;
 import io.raftkms.signer.cli.home.NoiseIdentities.Admission;
 import io.raftkms.signer.cli.init.ThresholdOptions.SharedKey;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What a new cluster needs: for each host what to copy, verify and shred, then how to move the validator there.
@@ -73,11 +76,11 @@ public record NewClusterReport(
 
     void print(PrintWriter out) {
         printHomes(out);
-        if (plan.members().stream().allMatch(member -> SocketAddressText.isLoopback(member.host()))) {
-            out.println("All members at once, in the foreground: raftkms cluster run " + Text.shellWord(directory));
+        if (isLocal()) {
+            out.println("To run all members in the foreground: raftkms cluster run " + Text.shellWord(directory));
         } else if (HostScripts.fit(plan) && (shared.isEmpty() || keyImported)) {
             // The script starts the members, which would come before their shares and before Horcrux has stopped.
-            out.println("All hosts at once, instead of copy, verify and start: "
+            out.println("To copy, verify and start on all hosts at once (PACKAGE is the raftkms .deb or .tar.gz): "
                     + Text.shellWord(directory.resolve(HostScripts.INSTALL))
                     + (plan.relay().isPresent() ? " --relay NODE-HOST" : "") + " PACKAGE");
         }
@@ -109,80 +112,129 @@ public record NewClusterReport(
         });
         Path ca = directory.resolve(ClusterHomes.CA_DIRECTORY);
         out.println();
-        out.println("The CA key, " + ca.resolve("ca.key") + ", can create new members: keep " + ca
-                + " offline, never on a member.");
+        out.println("Anyone with the CA key, " + ca.resolve("ca.key") + ", can create new members. Keep " + ca
+                + " offline, and never store it on a member.");
         NoiseIdentities.admissions(plan, directory).forEach(node -> out.println(System.lineSeparator() + node.text()));
     }
 
     private void printMember(PrintWriter out, MemberPlan member) {
         String home = Text.shellWord(home(member));
-        String target = "raftkms-" + member.id().name();
+        String target = copiedHome(member);
         String role = member.id().isWitness() ? "Witness " : "Member ";
         out.println();
         if (SocketAddressText.isLoopback(member.host())) {
-            out.println(role + member.id().name() + " on this machine: ports " + member.raftPort() + " and "
-                    + member.peerPort() + " on loopback; its home " + home + " stays where it is");
+            out.println(role + member.id().name() + " on this machine: uses ports " + member.raftPort() + " and "
+                    + member.peerPort() + " on loopback; leave its home in " + home);
             return;
         }
-        out.println(role + member.id().name() + " on " + member.host() + ": ports " + member.raftPort()
-                + " and " + member.peerPort() + " open to the other members only"
+        out.println(role + member.id().name() + " on " + member.host() + ": open ports " + member.raftPort()
+                + " and " + member.peerPort() + " to the other members only"
                 + (plan.relay().isPresent() && !member.id().isWitness()
                         ? ", and " + member.peerPort() + " to the relay"
                         : ""));
         out.println("  copy    scp -rp " + home + " "
                 + Text.shellWord(SocketAddressText.bracketed(member.host()) + ":" + target));
-        out.println("  verify  there: chmod -R go= " + target + " && openssl x509 -in " + target
+        out.println("  verify  on that host: chmod -R go= " + target + " && openssl x509 -in " + target
                 + "/tls/ca.pem -noout -fingerprint -sha256");
         out.println("          must print " + fingerprint);
         out.println("          raftkms config check " + target + "/raftkms.toml");
         out.println(
-                "  shred   here, once it runs there: find " + home + " -type f -exec shred -u {} + && rm -r " + home);
+                "  shred   on this machine, once the member is running: find " + home
+                        + " -type f -exec shred -u {} + && rm -r " + home);
     }
 
     private void printMovingIn(PrintWriter out) {
         out.println();
         if (plan.chainId() == null) {
-            out.println("The cluster has no chain yet. Start the members, then follow docs/chains.md.");
+            out.println("The cluster has no chain yet. Start the members, then follow docs/operate/chains/add.md.");
             return;
         }
-        String chain = Text.shellWord(plan.chainId());
         if (shared.isPresent() && !keyImported) {
-            out.println("To move the validator to this cluster, follow docs/horcrux.md, or \"Make the shares\" in"
-                    + " docs/threshold.md.");
+            out.println("To move the validator to this cluster, follow docs/start/move-from-horcrux.md or"
+                    + " docs/operate/shares/create.md.");
             return;
         }
-        out.println("To move the validator to this cluster:");
-        int step = 1;
-        out.println("  " + step++ + ". Stop the validator node, and keep it stopped.");
-        out.println(
-                "  " + step++ + ". Copy its priv_validator_key.json and priv_validator_state.json to this machine.");
-        out.println("     If another signer, such as tmkms, signs for it, copy that signer's key and state file. The"
-                + " node's own are outdated.");
+        List<String> preparation = preparation();
+        out.println("Prepare the cluster while the validator keeps running:");
+        printSteps(out, 1, preparation);
+        out.println();
+        out.println("Then move the validator. It misses blocks only during these steps:");
+        printSteps(out, 1 + preparation.size(), switchOver());
+    }
+
+    /** Returns the steps that are safe while the old signer runs: a key signs nothing until it is enrolled. */
+    private List<String> preparation() {
+        List<String> steps = new ArrayList<>();
         if (!keyImported) {
-            out.println("  " + step++ + ". Import the key into each home before you copy it: raftkms softsign import"
-                    + " priv_validator_key.json HOME/" + plan.keyPath());
-            if (plan.members().stream().anyMatch(member -> member.id().isWitness())) {
-                out.println("     A witness gets no key.");
-            }
+            steps.add("Copy the node's priv_validator_key.json, or the key file of tmkms, to this machine. Import it:"
+                    + plan.withKeys().stream()
+                            .map(member -> "\n  raftkms softsign import priv_validator_key.json "
+                                    + Text.shellWord(home(member).resolve(plan.keyPath())))
+                            .collect(Collectors.joining()));
         }
-        out.println("  " + step++ + ". Copy the homes as above, and start the members: raftkms start -c"
-                + " HOME/raftkms.toml");
-        out.println("  " + step++ + ". On any member"
-                + (plan.members().stream().anyMatch(member -> member.id().isWitness()) ? " with the key" : "")
-                + ": raftkms state import -c HOME/raftkms.toml --chain-id " + chain + " priv_validator_state.json");
-        out.println("     If the key has never signed: raftkms state init -c HOME/raftkms.toml --chain-id " + chain
-                + " --new-chain");
-        out.println("  " + step++ + ". raftkms cluster status -c HOME/raftkms.toml says READY.");
-        out.println("  " + step++
-                + ". Remove both the key and the state file from the node. In its config.toml, set"
-                + " priv_validator_laddr so that "
-                + (plan.relay().isPresent() ? "the relay reaches" : "the members reach") + " it at "
-                + String.join(", ", plan.validators())
-                + (NoiseIdentities.admissions(plan, directory).isEmpty()
-                        ? "."
-                        : ". For noise://, take the line above: it has the members' peer id, not the node's."));
-        out.println("  " + step + (plan.relay().isPresent() ? ". Start the relay, then the node." : ". Start the node.")
-                + " It exits if no signer connects within 3 s: let its service unit restart it.");
+        // Members and relays dial the node even before the key is enrolled, and then refuse every vote.
+        if (plan.relay().isPresent()) {
+            steps.add("If the node already uses a remote signer, such as tmkms, do not start the relay yet, and omit"
+                    + "\n--relay from install.sh. Otherwise the relay can take that signer's place too early.");
+        } else {
+            steps.add("If the node already uses a remote signer, such as tmkms, block the members' access to its"
+                    + "\npriv_validator_laddr for now. Otherwise a member can take that signer's place too early.");
+        }
+        steps.add((isLocal() ? "Start the members" : "Copy the homes as shown above, and start each member on its host")
+                + ":"
+                + plan.members().stream()
+                        .map(member -> "\n  raftkms start" + configurationOption(member))
+                        .collect(Collectors.joining()));
+        MemberPlan first = plan.withKeys().get(0);
+        steps.add("On member " + first.id().name() + ", check that the third line of the status starts with HEALTHY:"
+                + "\n  raftkms cluster status" + configurationOption(first)
+                + (isLocal() ? "" : "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`."));
+        return steps;
+    }
+
+    private List<String> switchOver() {
+        MemberPlan first = plan.withKeys().get(0);
+        String options = configurationOption(first) + " --chain-id " + Text.shellWord(plan.chainId());
+        boolean relayed = plan.relay().isPresent();
+        return List.of(
+                "Stop the validator node. If it uses a remote signer, stop that signer permanently.",
+                "After the stop, copy the node's priv_validator_state.json to the host of member "
+                        + first.id().name() + "."
+                        + "\nIf the node used a remote signer, copy that signer's state file: the node's is outdated.",
+                "Import the state file on that host:"
+                        + "\n  raftkms state import" + options + " priv_validator_state.json"
+                        + "\nIf the key has never signed on this chain, run this instead:"
+                        + "\n  raftkms state init" + options + " --new-chain",
+                "Check that the first line of the status is READY:\n  raftkms cluster status"
+                        + configurationOption(first),
+                "Remove the key file and the state file from the node. Set priv_validator_laddr in its config.toml."
+                        + (relayed ? "\nThe relay" : "\nThe members") + " must now be able to reach the node at "
+                        + String.join(", ", plan.validators()) + "."
+                        + (NoiseIdentities.admissions(plan, directory).isEmpty()
+                                ? ""
+                                : "\nFor noise://, use the line above: it has the members' peer id, not the node's."),
+                (relayed ? "Start the relay, then the node." : "Start the node.")
+                        + "\nThe node exits if no signer connects within 3 s, so let its service unit restart it.");
+    }
+
+    private static void printSteps(PrintWriter out, int firstNumber, List<String> steps) {
+        for (int i = 0; i < steps.size(); i++) {
+            out.printf("%3s. %s%n", firstNumber + i, steps.get(i).replace("\n", "\n     "));
+        }
+    }
+
+    /** Returns {@code -c} with the member's configuration, as a path on the member's own host. */
+    private String configurationOption(MemberPlan member) {
+        Path home = SocketAddressText.isLoopback(member.host()) ? home(member) : Path.of(copiedHome(member));
+        return " -c " + Text.shellWord(home.resolve(HomeLayout.CONFIGURATION));
+    }
+
+    private boolean isLocal() {
+        return plan.members().stream().allMatch(member -> SocketAddressText.isLoopback(member.host()));
+    }
+
+    private static String copiedHome(MemberPlan member) {
+        return "raftkms-" + member.id().name();
     }
 
     private Path home(MemberPlan member) {
