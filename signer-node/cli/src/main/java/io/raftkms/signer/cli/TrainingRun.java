@@ -95,7 +95,7 @@ public final class TrainingRun {
             }
             said = text.toString();
         }
-        throw new IOException("the member did not lead within " + LIMIT.toSeconds() + " s: " + said);
+        throw new IOException("the member did not become the leader within " + LIMIT.toSeconds() + " s: " + said);
     }
 
     private void command(String... arguments) throws IOException {

@@ -35,19 +35,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         description = {
-            "Prepare a chain: give its key to the members, and define the chain in the cluster.",
-            "Nothing is signed and no node is dialled until `chain take-over`, so the old signer can go on. Repeat the"
-                    + " command to complete it, for example for a member that was down."
+            "Prepare a chain: send its key to the members, and define the chain in the cluster.",
+            "The cluster does not sign or connect to a node until you run `chain take-over`, so"
+                    + " the old signer can keep running. You can repeat this command, for example to send"
+                    + " the key to a member that was down."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain is prepared",
             ExitHelp.WRONG_USAGE,
-            ExitHelp.CONFIGURATION + "the configuration, or that of the old signer, has errors",
+            ExitHelp.CONFIGURATION + "the member's or the old signer's configuration has errors",
             ExitHelp.FILE + "a file cannot be read",
             ExitHelp.KEY + "the key is damaged or of an unsupported type",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED
-                    + "a chain exists with other values, another chain has its node, or the key was not pushed",
+                    + "the chain already exists with different settings, another chain uses its node, or the"
+                    + " key could not be sent",
             ExitHelp.NO_LEADER_IN_TIME
         })
 public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Result> {
@@ -55,13 +57,14 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             paramLabel = "ID",
             arity = "0..*",
             description =
-                    "The chain id, exactly as in the genesis file. With --from: the chains to take; default: all.")
+                    "The chain id, exactly as in the genesis file. With --from, the chains to"
+                            + " import (default: all).")
     private List<String> ids = List.of();
 
     @Option(
             names = "--from",
             paramLabel = "PATH",
-            description = "Take chains, keys and nodes from a tmkms.toml, or from the home of a Horcrux cosigner.")
+            description = "Import chains, keys and nodes from a tmkms.toml, or from the home of a Horcrux cosigner.")
     private Path from;
 
     @Mixin
@@ -96,7 +99,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         settings.check(this);
         require(from != null || ids.size() == 1, "give one chain id, or --from");
         require(from != null || key.isGiven(), "give --key or --public-key");
-        require(key.threshold() == null || key.threshold() >= 2, "--threshold is at least 2");
+        require(key.threshold() == null || key.threshold() >= 2, "--threshold must be at least 2");
         require(!key.isGiven() || ids.size() == 1, "with --from, --key and --public-key need one chain id");
     }
 
@@ -132,17 +135,18 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             result.keys().print(out);
         }
         for (Added one : result.chains()) {
-            String state = one.already() ? " is defined already" : dryRun() ? " would be added" : " is added";
+            String state = one.already() ? " is already defined" : dryRun() ? " would be added" : " was added";
             out.println(one.chain().id()
                     + state
                     + (one.next() == null
                             ? ". Its key is enrolled."
-                            : ". The cluster does not sign for it until the take-over."));
+                            : ". The cluster does not sign for it until you take it over."));
             one.notes().forEach(note -> out.println("  " + note));
             one.nodes().forEach(node -> node.print(out));
             if (one.next() != null) {
                 out.println(
-                        "  Next, take it over. With --state, stop the old signer first; otherwise it tells you when:");
+                        "  Next, take the chain over. If you use --state, stop the old signer"
+                                + " first. Otherwise the command tells you when to stop it:");
                 out.println("    " + one.next());
             }
         }
@@ -176,7 +180,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
                 .toList();
         require(
                 chosen.size() == 1 || !settings.namesAddress(),
-                "--validator, --rpc and the port of --relay belong to one chain: give its id");
+                "--validator, --rpc and the port of --relay apply to a single chain: give its id");
         return chosen;
     }
 
@@ -239,7 +243,7 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         if (!wanted.equals(present)) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    present.id() + " exists with other settings",
+                    present.id() + " already exists with different settings",
                     "To change them, run: "
                             + commandLine("chain set " + present.id() + settings.between(present, wanted)));
         }
@@ -253,7 +257,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
             if (!chain.sockets().isEmpty()) {
                 throw new CommandException(
                         MessageCode.DEFINITION_REFUSED,
-                        "its node listens on " + chain.sockets().get(0) + ", and a definition cannot name a socket",
+                        "its node listens on " + chain.sockets().get(0)
+                                + ", but a chain definition cannot contain a Unix socket",
                         "Run this command again with --relay or --validator.");
             }
             return old;
@@ -274,8 +279,8 @@ public final class ChainAddCommand extends ChangingCommand<ChainAddCommand.Resul
         notes.addAll(network.notes());
         notes.addAll(known.warnings(wanted));
         if (wanted.validators().isEmpty() && wanted.relays().isEmpty()) {
-            notes.add("The chain has no node yet. Before the take-over, name its node with --validator or --relay of: "
-                    + commandLine("chain set " + wanted.id()));
+            notes.add("The chain has no node yet. Before the take-over, run this command with --validator or"
+                    + " --relay: " + commandLine("chain set " + wanted.id()));
         }
         if (!onLoopback(wanted).isEmpty() && !known.isOnOneHost()) {
             notes.add("Each member dials a loopback address on its own host. If the node runs elsewhere, use a relay.");

@@ -40,8 +40,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "adopt",
         description = {
-            "Move the chains of this member's raftkms.toml into the cluster, while they sign.",
-            "The command edits no file. It prints which tables you can delete afterwards."
+            "Move the chain settings from this member's raftkms.toml into the cluster, without"
+                    + " interrupting signing.",
+            "The command does not edit any file. It prints which tables you can delete afterwards."
         },
         exitCodeList = {
             ExitHelp.OK + "the cluster defines the chains",
@@ -55,7 +56,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
     @Parameters(paramLabel = "ID", arity = "0..*", description = "The chains to move. Default: all in the file.")
     private List<String> ids = List.of();
 
-    @Option(names = "--yes", description = "Go on without asking if the file of a member cannot be compared.")
+    @Option(names = "--yes", description = "Continue without asking if another member's file cannot be compared.")
     private boolean yes;
 
     /** What {@code --json} prints. */
@@ -130,9 +131,9 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
             String id = one.chain().id();
             if (one.already()) {
                 out.println(id
-                        + (one.chain().removed() ? " was removed from the cluster." : " is in the cluster already."));
+                        + (one.chain().removed() ? " was removed from the cluster." : " is already in the cluster."));
             } else {
-                out.println(id + (dryRun() ? " would move into the cluster." : " is in the cluster now."));
+                out.println(id + (dryRun() ? " would move into the cluster." : " is now in the cluster."));
             }
             if (one.tablesCanGo()) {
                 out.println("  " + (dryRun() ? "Afterwards you" : "You")
@@ -143,8 +144,9 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
         if (dryRun()) {
             out.println(ChainText.DRY_RUN);
         } else if (!result.chains().isEmpty()) {
-            out.println("The definitions now override the files. The advice above is for this member's file: run this"
-                    + " command on each other member before you edit its file.");
+            out.println("The cluster's definitions now override the files. The advice above applies only to"
+                    + " this member's file. Run this command on each of the other members before you edit"
+                    + " that member's file.");
         }
     }
 
@@ -165,7 +167,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 + " raftkms.toml has errors. The definitions will replace its settings.");
         if (!yes && !dryRun()) {
             new TerminalQuestion(MessageCode.CHANGE_NOT_CONFIRMED, "--yes")
-                    .require("yes", "Type yes to go on: ", "yes");
+                    .require("yes", "Type yes to continue: ", "yes");
         }
     }
 
@@ -215,7 +217,7 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 .anyMatch(facts -> facts.shares().stream()
                         .noneMatch(share -> share.publicKey().equals(publicKey)));
         if (threshold.isPresent() && anyWhole) {
-            throw staysInFile("its key is whole on one member and shared on another");
+            throw staysInFile("one member has its whole key, and another member has a key share");
         }
         return threshold.orElse(null);
     }
@@ -235,8 +237,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                     .definition();
             List<String> difference = ChainText.difference(wanted, there);
             if (!difference.isEmpty()) {
-                throw staysInFile("member " + member.name() + " has other settings (- here, + there): "
-                        + String.join("; ", difference));
+                throw staysInFile("member " + member.name()
+                        + " has different settings (- this member, + that member): " + String.join("; ", difference));
             }
         }
     }
@@ -252,9 +254,9 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 continue;
             }
             if (node.address() instanceof ValidatorAddress.Unix) {
-                keep.add("Keep its tables: a definition cannot name the socket " + node.address() + ".");
+                keep.add("Keep its tables: a definition cannot contain the socket " + node.address() + ".");
             } else if (!node.secretKey().equals(file.home().resolve(ValidatorSettings.DEFAULT_SECRET_KEY))) {
-                keep.add("Keep its tables: a definition cannot name the identity key " + node.secretKey() + ".");
+                keep.add("Keep its tables: a definition cannot contain the identity key " + node.secretKey() + ".");
             }
         }
         if (own.commits().stream()
@@ -276,7 +278,8 @@ public final class ChainAdoptCommand extends ChangingCommand<ChainAdoptCommand.R
                 .distinct()
                 .forEach(name -> keep.add("Keep the relay.toml of relay " + name + ": its nodes were not moved."));
         if (chain.validators().isEmpty() && chain.relays().isEmpty()) {
-            keep.add("The definition names no node. Relays and unix sockets go on as their files say.");
+            keep.add("The definition lists no node. Relays and Unix sockets keep using the settings in"
+                    + " their files.");
         }
         return new Adopted(chain, already, tablesCanGo, keep);
     }

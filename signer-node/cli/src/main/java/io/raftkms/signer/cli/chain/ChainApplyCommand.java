@@ -29,8 +29,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "apply",
         description = {
-            "Give the chains the definitions in a file that `chain export` wrote. Show the difference first, and ask.",
-            "This never removes a chain, brings back a removed chain, changes a key, or enrols a key."
+            "Apply the chain definitions in a file written by `chain export`. The command shows"
+                    + " the changes and asks for confirmation.",
+            "It never removes a chain, restores a removed chain, changes a key, or enrolls a key."
         },
         exitCodeList = {
             ExitHelp.OK + "the chains are defined as in the file",
@@ -42,10 +43,10 @@ import picocli.CommandLine.Parameters;
             ExitHelp.NO_LEADER_IN_TIME
         })
 public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.Result> {
-    @Parameters(paramLabel = "FILE", description = "The definitions, as TOML.")
+    @Parameters(paramLabel = "FILE", description = "The TOML file with the chain definitions.")
     private Path file;
 
-    @Option(names = "--yes", description = "Do not ask.")
+    @Option(names = "--yes", description = "Do not ask for confirmation.")
     private boolean yes;
 
     private List<ChainDefinition> wanted;
@@ -161,7 +162,7 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
         }
         Integer present = known.shares().applyTo(stored).threshold();
         if (!inFile.threshold().equals(present)) {
-            String differs = "the shares of " + stored.id() + " have threshold " + present + ", and the file says "
+            String differs = "the shares of " + stored.id() + " have threshold " + present + ", but the file says "
                     + inFile.threshold();
             if (!inFile.threshold().equals(stored.threshold())) {
                 throw new CommandException(
@@ -186,7 +187,8 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
         } catch (IllegalArgumentException e) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    "the settings of " + inFile.id() + " do not fit the key of its pending rotation: " + e.getMessage(),
+                    "the settings of " + inFile.id() + " do not match the key of its pending rotation: "
+                            + e.getMessage(),
                     "Correct the file, and run this command again.");
         }
     }
@@ -220,8 +222,8 @@ public final class ChainApplyCommand extends ChangingCommand<ChainApplyCommand.R
         known.plan(chain);
         List<String> warnings = new ArrayList<>(known.warnings(chain));
         if (before == null) {
-            warnings.add("The file has no private key. Give the members the key with `raftkms chain add`, unless they"
-                    + " have it already.");
+            warnings.add("The file contains only the public key. If the members do not have the private key"
+                    + " yet, send it with `raftkms chain add`.");
         }
         return new Change(before, chain, warnings);
     }

@@ -159,7 +159,7 @@ public final class ChainClient {
         if (connection.configuration().chain(id).isPresent()) {
             return new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    id + " is in " + connection.configuration().file() + ", and the cluster does not define it",
+                    id + " is configured in " + connection.configuration().file() + ", not in the cluster",
                     "To move it into the cluster, run: raftkms chain adopt -c "
                             + Text.shellWord(connection.configuration().file()) + " " + id);
         }
@@ -170,6 +170,6 @@ public final class ChainClient {
         return new CommandException(
                 MessageCode.DEFINITION_REFUSED,
                 "the cluster defines no chain " + id + Text.meant(id, known),
-                "`raftkms chain list` shows the chains.");
+                "Run `raftkms chain list` to see the chains.");
     }
 }

@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
         name = "export",
         description = {
             "Print the definitions of all chains as TOML, for `chain apply`.",
-            "The text has no secret and no mark. It is not a backup of the keys."
+            "The output contains no secrets and no high-water marks. It is not a backup of the keys."
         },
         exitCodeList = {
             ExitHelp.OK + "the definitions are printed",
@@ -55,7 +55,8 @@ public final class ChainExportCommand extends MemberCommand<ChainExportCommand.R
 
     @Override
     protected void print(Result result, PrintWriter out) {
-        out.println("# The chains of a raftkms cluster. `raftkms chain apply` reads this file; see docs/chains.md.");
+        out.println("# The chains of a raftkms cluster. `raftkms chain apply` reads this file; see"
+                + " docs/operate/chains/keep-in-git.md.");
         if (result.chains().isEmpty()) {
             out.println("chain = []");
         }

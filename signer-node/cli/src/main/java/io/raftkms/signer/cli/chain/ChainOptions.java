@@ -24,29 +24,31 @@ import picocli.CommandLine.Option;
 final class ChainOptions {
     private static final Pattern RELAY = Pattern.compile("([^:,]*)(?::([0-9]{1,5}))?(?:,rpc=(off|[1-9][0-9]{0,4}))?");
     private static final String RELAY_FORM =
-            "a relay with its port is NAME:PORT, such as node-1:26658, and may be followed by ,rpc=PORT or ,rpc=off";
+            "a relay must have the form NAME:PORT, such as node-1:26658, optionally followed by"
+                    + " ,rpc=PORT or ,rpc=off";
 
     @Option(
             names = "--relay",
             paramLabel = "NAME[:PORT]",
-            description = "The relay on the node's host, and the loopback port on which the node listens for it."
-                    + " Default port: the one that the relay dials for this chain, or else one that no other chain uses."
-                    + " Repeat for several nodes; add ,rpc=PORT or ,rpc=off if their RPC ports differ.")
+            description = "Reach the node through this relay. PORT is the loopback port of the node's"
+                    + " priv_validator_laddr. It defaults to the port that the relay already dials for this"
+                    + " chain, or else to a port that no other chain uses. Repeat for several nodes. Append"
+                    + " ,rpc=PORT or ,rpc=off if their RPC ports differ.")
     private List<String> relays;
 
     @Option(
             names = "--relay-rpc",
             paramLabel = "PORT",
             description =
-                    "The loopback port on which the relay reads the node's RPC for the cluster, unless the chain has"
-                            + " --rpc. Default: 26657.")
+                    "Read the node's RPC through the relay, on this loopback port. The port is not"
+                            + " used if the chain has --rpc. Default: 26657.")
     private Integer relayRpc;
 
     @Option(
             names = "--validator",
             paramLabel = "ADDRESS",
-            description = "The priv_validator_laddr of a node that the members dial: tcp://[id@]host:port or"
-                    + " noise://id@host:port. Repeat for several nodes.")
+            description = "Connect the members directly to this priv_validator_laddr of a node:"
+                    + " tcp://[id@]host:port or noise://id@host:port. Repeat for several nodes.")
     private List<String> validators;
 
     @Option(
@@ -59,31 +61,32 @@ final class ChainOptions {
     @Mixin
     private RpcCaOption rpcCa;
 
-    @Option(names = "--max-height", paramLabel = "H", description = "Sign no height above H.")
+    @Option(names = "--max-height", paramLabel = "H", description = "Do not sign above this height.")
     private Long maxHeight;
 
-    @Option(names = "--no-relay", description = "Use no relay.")
+    @Option(names = "--no-relay", description = "Remove all relays from the chain.")
     private boolean noRelay;
 
     @Option(names = "--no-relay-rpc", description = "Do not let the relay read the node's RPC.")
     private boolean noRelayRpc;
 
-    @Option(names = "--no-validator", description = "Let the members dial no node.")
+    @Option(names = "--no-validator", description = "Remove all direct links from the members to nodes.")
     private boolean noValidator;
 
-    @Option(names = "--no-rpc", description = "Use no RPC address.")
+    @Option(names = "--no-rpc", description = "Remove all RPC addresses.")
     private boolean noRpc;
 
     @Option(names = "--no-rpc-ca", description = "Trust only the CAs of each member's host for RPC.")
     private boolean noRpcCa;
 
-    @Option(names = "--no-max-height", description = "Sign at every height.")
+    @Option(names = "--no-max-height", description = "Remove the height limit.")
     private boolean noMaxHeight;
 
     @Option(
             names = "--shared-key",
             negatable = true,
-            description = "Let several nodes ask with the one key. Naming several nodes implies this.")
+            description = "Allow several nodes to request signatures with the same key. This is implied if you"
+                    + " list several nodes.")
     private Boolean sharedKey;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
@@ -102,19 +105,21 @@ final class ChainOptions {
     @Option(names = "--no-address-prefix", description = "Remove the chain's address prefix.")
     private boolean noAddressPrefix;
 
-    @Option(names = "--raw-bytes", negatable = true, description = "The older form of --network celestia.")
+    @Option(names = "--raw-bytes", negatable = true, description =
+            "Use --network celestia instead; this option is its older form.")
     private Boolean rawBytes;
 
     @Option(
             names = "--guess-votes",
             negatable = true,
-            description = "Reserve a vote before the node asks. Read docs/getting-started.md first.")
+            description = "Reserve each vote before the node requests it. Read docs/operate/guess-votes.md first.")
     private Boolean guessVotes;
 
     @Option(
             names = "--stop-on-foreign-signature",
             negatable = true,
-            description = "Pause the key when a block has a signature that this cluster did not make.")
+            description = "Pause the key if a block contains a signature by the key that did not come from this"
+                    + " cluster.")
     private Boolean stopOnForeignSignature;
 
     /** Refuses options that contradict each other. */
@@ -123,7 +128,7 @@ final class ChainOptions {
         command.require(relayRpc == null || !noRelayRpc, "give either --relay-rpc or --no-relay-rpc");
         command.require(
                 relayRpc == null || (relayRpc >= 1 && relayRpc <= 65_535),
-                "--relay-rpc is 1 to 65535, not " + relayRpc);
+                "--relay-rpc must be 1 to 65535, not " + relayRpc);
         command.require(validators == null || !noValidator, "give either --validator or --no-validator");
         command.require(rpc == null || !noRpc, "give either --rpc or --no-rpc");
         command.require(!rpcCa.given() || !noRpcCa, "give either --rpc-ca or --no-rpc-ca");

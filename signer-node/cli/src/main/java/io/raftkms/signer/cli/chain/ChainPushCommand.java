@@ -12,15 +12,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "push",
         description = {
-            "Send this member's whole keys to the members that lack them, such as a new member.",
+            "Send this member's whole keys to the members that do not have them, such as a new member.",
             "Shares are never sent. For a threshold key, the command prepares the member and prints the commands that repair"
                     + " its share."
         },
         exitCodeList = {
-            ExitHelp.OK + "every reachable member has the whole keys; the others are named",
+            ExitHelp.OK + "every reachable member has the whole keys; unreachable members are listed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
-            ExitHelp.KEY + "not confirmed, or a key could not be stored: repeat the command",
+            ExitHelp.KEY + "you did not confirm, or a key could not be stored: repeat the command",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED + "the cluster does not define a chain"
         })
@@ -35,7 +35,8 @@ final class ChainPushCommand extends ChangingCommand<KeyPush.Result> {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description =
-                    "With --yes: also send keys to the new member with this certificate. Repeat it for several members.")
+                    "With --yes: also send keys to the new member that has this certificate"
+                            + " fingerprint. Repeat for several members.")
     private List<String> to = List.of();
 
     ChainPushCommand(Environment environment) {

@@ -76,8 +76,8 @@ final class ChainRemoval {
             if (file != null) {
                 out.println("final state: " + file);
                 out.println(
-                        "Give this file to the next signer before it gets the key: with its own outdated state, it can"
-                                + " double-sign.");
+                        "Give this file to the next signer before it gets the key. If that signer"
+                                + " starts with an outdated state file, it can double-sign.");
             }
         }
     }
@@ -88,7 +88,7 @@ final class ChainRemoval {
                 ExportFormat.named(format)
                         .filter(ExportFormat::readByOtherSigners)
                         .isPresent(),
-                "--format is filepv, amino or tmkms, not " + format);
+                "--format must be filepv, amino or tmkms, not " + format);
     }
 
     /** Checks where the state will be written, and asks before a key that can sign is sealed. */
@@ -101,7 +101,7 @@ final class ChainRemoval {
             throw new CommandException(
                     MessageCode.EXPORT_NOT_WRITTEN,
                     "the final state cannot be written to " + file + "; nothing was changed",
-                    "Give --out with a file in a directory that this user may write to.");
+                    "Give --out with a file in a directory that this user can write to.");
         }
         if (KeyHolders.isSealed(key.get())) {
             return;
@@ -113,7 +113,7 @@ final class ChainRemoval {
             TerminalQuestion question = new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes");
             question.console()
                     .printf("This seals the key of %s: the cluster stops signing for that chain.%n", chain.id());
-            question.require(chain.id(), "Type the chain's id to continue: ", "the chain's id");
+            question.require(chain.id(), "Type the chain id to continue: ", "the chain id");
         }
     }
 
@@ -139,8 +139,9 @@ final class ChainRemoval {
         Path file = null;
         if (sealed.mark() != null && !sealed.transferable()) {
             say.accept(
-                    "warning: no state file is written, because " + chain.id() + " has not confirmed the mark: the key"
-                            + " may have signed above it. The next signer needs the state of the signer before this cluster.");
+                    "warning: no state file is written, because chain " + chain.id()
+                            + " has not confirmed the mark: the key may have signed above it. The next"
+                            + " signer needs the state file of the signer that ran before this cluster.");
         } else if (sealed.mark() != null) {
             if (key.filter(KeyHolders::isSealed).isPresent()) {
                 say.accept("warning: the key was already sealed. If another signer has used it since, the state file is"
@@ -195,7 +196,8 @@ final class ChainRemoval {
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.EXPORT_NOT_WRITTEN,
-                    file + ": " + Text.reason(e) + "; the key is sealed, and the same command gives the file again",
+                    file + ": " + Text.reason(e)
+                            + "; the key is sealed. Run the same command again to write the file",
                     e);
         }
     }
@@ -217,6 +219,7 @@ final class ChainRemoval {
 
     private static CommandException exists(Path file) {
         return new CommandException(
-                MessageCode.FILE_EXISTS, file + " exists and is not overwritten", "Give another file with --out.");
+                MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten",
+                        "Choose a different file with --out.");
     }
 }

@@ -24,14 +24,13 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the output file exists or cannot be written",
-            ExitHelp.KEY + "the key cannot sign its final state",
+            ExitHelp.KEY + "the key cannot repeat its last signature for the state file",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED
-                    + "the cluster does not define the chain, or nobody confirmed that its key is to be sealed",
+            ExitHelp.REFUSED + "the cluster does not define the chain, or sealing the key was not confirmed",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRemoveCommand extends ChangingCommand<ChainRemoval.Removed> {
-    @Parameters(paramLabel = "ID", description = "The chain.")
+    @Parameters(paramLabel = "ID", description = "The chain id.")
     private String id;
 
     @Mixin

@@ -35,7 +35,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rename",
         description = {
-            "Move a chain's key, nodes and settings to a new chain id. The old id is sealed and removed.",
+            "Move a chain's key, nodes and settings to a new chain id. The key is sealed on the"
+                    + " old id, and the old chain is removed.",
             "If the command is interrupted, run it again."
         },
         exitCodeList = {
@@ -43,13 +44,13 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the output file exists or cannot be written",
-            ExitHelp.KEY + "the key cannot sign its final state",
+            ExitHelp.KEY + "the key cannot repeat its last signature for the state file",
             ExitHelp.NOT_RUNNING,
             ExitHelp.REFUSED + "the new id is in use or has a mark, or a question was not answered",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result> {
-    @Parameters(index = "0", paramLabel = "OLD", description = "The present chain id.")
+    @Parameters(index = "0", paramLabel = "OLD", description = "The current chain id.")
     private String oldId;
 
     @Parameters(index = "1", paramLabel = "NEW", description = "The new chain id.")
@@ -61,7 +62,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     @Option(
             names = "--has-signed",
             description =
-                    "State that the key has signed on NEW, or may have. NEW is then only prepared for chain take-over.")
+                    "Declare that the key has signed on NEW, or may have. The command then only"
+                            + " prepares NEW for `chain take-over`.")
     private boolean hasSigned;
 
     @Mixin
@@ -111,7 +113,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         boolean enrols = oldKey.isPresent() && isNewChain();
         if (enrols && oldKey.filter(KeyHolders::isPaused).isPresent()) {
             throw refused(
-                    oldId + " is paused, and " + newId + " would not be",
+                    oldId + " is paused, and renaming it to " + newId + " would end the pause",
                     "Resume it first, or add --has-signed and take " + newId + " over afterwards.");
         }
         removal.confirm(environment, old, oldKey, dryRun());
@@ -127,7 +129,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
             cluster.define(present, wanted);
         }
         if (wanted.maxHeight() != null) {
-            say("warning: " + newId + " keeps max_height " + wanted.maxHeight() + ", and signs nothing above that");
+            say("warning: " + newId + " keeps max_height " + wanted.maxHeight()
+                    + ", and signs nothing above that height");
         }
         if (!enrols) {
             String next = "raftkms chain take-over " + newId + " -c "
@@ -150,14 +153,14 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         ledger.stream().filter(key -> key.chainId().equals(newId)).findFirst().ifPresent(key -> {
             throw refused(
                     newId + " already has a mark, at " + Text.mark(key.mark()) + "; nothing was changed",
-                    "To sign there again, use `raftkms chain add` and `raftkms chain take-over`.");
+                    "To sign on that chain again, use `raftkms chain add` and `raftkms chain" + " take-over`.");
         });
     }
 
     private void requireFree(ChainClient cluster, ChainDefinition present) {
         Configuration own = cluster.connection().configuration();
         if (present == null ? own.chain(newId).isPresent() : !present.removed()) {
-            throw refused("there is already a chain " + newId, "Remove that chain first, or choose another id.");
+            throw refused("chain " + newId + " already exists", "Remove that chain first, or choose another id.");
         }
     }
 
@@ -181,8 +184,8 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
         }
         String answer = new TerminalQuestion(MessageCode.DEFINITION_REFUSED, "--new-chain or --has-signed")
                 .ask("Has this key ever signed on " + newId
-                        + ", with any signer? Type \"never\" if that chain starts at height 1 and"
-                        + " the key has not, or \"yes\" if it has or may have: ");
+                        + ", with any signer? Type \"never\" if that chain starts at height 1 and the key"
+                        + " has never signed on it. Type \"yes\" if the key has signed, or may have: ");
         if (!"never".equals(answer) && !"yes".equals(answer)) {
             throw refused(
                     "the answer was neither \"never\" nor \"yes\"; nothing was changed",
@@ -212,7 +215,7 @@ final class ChainRenameCommand extends ChangingCommand<ChainRenameCommand.Result
     protected void print(Result result, PrintWriter out) {
         result.old().print(out);
         if (result.mark() != null) {
-            out.println((result.dryRun() ? "would enrol the key on " : "the key is enrolled on ") + newId
+            out.println((result.dryRun() ? "would enroll the key on " : "the key is enrolled on ") + newId
                     + ": nothing is signed at or below " + Text.mark(result.mark()));
         } else if (result.dryRun()) {
             out.println("would prepare " + newId + " for a take-over");

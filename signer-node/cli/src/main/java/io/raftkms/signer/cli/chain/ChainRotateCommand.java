@@ -41,18 +41,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "rotate",
         description = {
-            "Prepare a new consensus key for a chain that signs, and print the transaction that makes the chain change to it.",
-            "The cluster switches keys at the height at which the chain does. It needs RPC for that. Repeat the command to"
-                    + " complete it, or to print the transaction again."
+            "Prepare a new consensus key for an active chain, and print the transaction that"
+                    + " switches the validator to that key.",
+            "The cluster switches keys at the same height as the chain. It needs RPC to detect"
+                    + " that height. Repeat the command to finish an interrupted run, or to print the"
+                    + " transaction again."
         },
         exitCodeList = {
-            ExitHelp.OK + "every member with keys has the new key, or the rotation is cancelled",
+            ExitHelp.OK + "every member with keys has the new key, or the rotation is canceled",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "the backup exists or cannot be written",
-            ExitHelp.KEY + "not confirmed, or the key could not be stored: repeat the command",
+            ExitHelp.KEY + "you did not confirm, or the key could not be stored: repeat the command",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "the chain cannot rotate, or a member lacks the new key; do not send a transaction",
+            ExitHelp.REFUSED + "the key cannot be rotated, or a member lacks the new key; do not send a transaction",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result> {
@@ -73,19 +75,20 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
 
     @Option(
             names = "--whole",
-            description = "Give every member the whole new key. Default: the form of the present key, whole or shares.")
+            description = "Give every member the whole new key. By default, the new key is split into shares if"
+                    + " the current key is.")
     private boolean whole;
 
     @Option(
             names = "--never-signed",
             description =
-                    "With --key or --public-key: state that this key has never signed on the chain, and that no other"
-                            + " signer has it.")
+                    "With --key or --public-key: confirm that this key has never signed on the"
+                            + " chain, and that no other signer has it.")
     private boolean neverSigned;
 
     @Option(
             names = "--cancel",
-            description = "End a pending rotation whose transaction was not sent. No key file is deleted.")
+            description = "Cancel a pending rotation whose transaction was not sent. No key file is deleted.")
     private boolean cancel;
 
     /**
@@ -125,7 +128,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         key.checkThreshold();
         require(!whole || key.threshold() == null, "give --whole or --threshold, not both");
         require(!neverSigned || key.isGiven(), "--never-signed needs --key or --public-key");
-        require(!cancel || !(key.isGiven() || namesForm()), "--cancel takes no key, --threshold or --whole");
+        require(!cancel || !(key.isGiven() || namesForm()),
+                "--cancel cannot be combined with a key, --threshold or --whole");
     }
 
     @Override
@@ -200,10 +204,11 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                     || !Objects.equals(form(threshold), threshold)) {
                 throw new CommandException(
                         MessageCode.ROTATION_REFUSED,
-                        id + " already rotates to key "
+                        id + " already has a pending rotation to key "
                                 + ConsensusAddress.of(after.key().publicKey())
                                 + (threshold == null ? " (whole)" : " (threshold " + threshold + ")"),
-                        "To continue that rotation, give neither a key nor a form. For another one, first run: "
+                        "To continue that rotation, omit the key, --whole and --threshold. To"
+                                + " start a different rotation, first run: "
                                 + commandLine("chain rotate " + id + " --cancel"));
             }
             // All shares were dealt before the rotation became pending. A missing one is repaired, not dealt again.
@@ -252,7 +257,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         if (!signs(ledger, chain)) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
-                    id + " is only prepared: its key is sealed or not enrolled, so the cluster has no mark to pass on",
+                    id + " is only prepared: its key is sealed or not enrolled, so the cluster has no"
+                            + " mark for the new key",
                     "Take the chain over first: " + commandLine("chain take-over " + id));
         }
         checks.requireRpc(commandLine("chain set " + id));
@@ -268,7 +274,7 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
             requireInFiles(connection, present);
         }
         if (dryRun()) {
-            say("note: a dry run shows the address of a key that it throws away");
+            say("note: the address in a dry run belongs to a temporary key, which is discarded");
         }
         return GivenKey.whole(backup.newKey(environment, id, present.type(), dryRun(), this::say), threshold);
     }
@@ -285,7 +291,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                 .ifPresent(held -> {
                     throw new CommandException(
                             MessageCode.ROTATION_REFUSED,
-                            "the key of " + id + " is in " + held.place() + ", and a generated key would be in files",
+                            "the key of " + id + " is in " + held.place()
+                                    + ", but a generated key would be stored in files",
                             "Create the new key in the device, add it under [providers] on every member, reload them, and"
                                     + " give --public-key. For a key in files, give --whole or --threshold.");
                 });
@@ -302,8 +309,8 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
         new TerminalQuestion(MessageCode.ROTATION_REFUSED, "--never-signed")
                 .require(
                         "never",
-                        "The cluster takes no state file for the new key. Type \"never\" if the key has never signed on "
-                                + id + ", and no other signer has it: ",
+                        "The cluster does not import a state file for the new key. Type \"never\""
+                                + " if the key has never signed on " + id + ", and no other signer has it: ",
                         "\"never\"; nothing was changed");
     }
 
@@ -370,24 +377,25 @@ final class ChainRotateCommand extends ChangingCommand<ChainRotateCommand.Result
                         + result.address() + ", " + form + ".");
             case SWITCHED ->
                 out.println("The cluster already signs for " + id + " with the new key " + result.address()
-                        + ". Send nothing.");
+                        + ". Do not send a transaction.");
             case CANCELLED -> {
-                out.println("The rotation of " + id + " to key " + result.address() + (dryRun() ? " would be" : " is")
-                        + " cancelled. No key file is deleted.");
-                out.println("If the transaction was sent after all, run this at once:");
+                out.println("The rotation of " + id + " to key " + result.address()
+                        + (dryRun() ? " would be" : " is") + " canceled. No key file is deleted.");
+                out.println("If the transaction was sent after all, run this immediately:");
                 out.println("  " + result.undo());
             }
             default -> out.println("No rotation of " + id + " is pending.");
         }
         if (result.transaction() != null) {
             if (result.backup() != null) {
-                out.println("The backup is " + result.backup() + ". Move it off this host before you go on.");
+                out.println("The backup is " + result.backup() + ". Move it off this host before you continue.");
             }
             out.println(
-                    "Send this transaction, with the chain's program for DAEMON and the validator's account for OPERATOR:");
+                    "Send this transaction. Replace DAEMON with the chain's binary and OPERATOR"
+                            + " with the validator's account:");
             out.println("  " + result.transaction());
-            out.println("The cluster switches keys when the chain does. Leave the node running. To follow it: "
-                    + commandLine("chain show " + id));
+            out.println("The cluster switches keys when the chain does. Leave the node running. To check the"
+                    + " progress: " + commandLine("chain show " + id));
         }
         if (dryRun()) {
             out.println(ChainText.DRY_RUN);

@@ -15,15 +15,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set",
         description = {
-            "Change settings of a chain on all members and relays, without a restart.",
-            "Settings that you leave out stay as they are. A list that you give replaces the whole list."
+            "Change a chain's settings on all members and relays, without a restart.",
+            "Settings that you omit stay as they are. A list that you give replaces the whole list."
         },
         exitCodeList = {
             ExitHelp.OK + "the chain has these settings",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "the cluster does not define the chain, or another chain has the node",
+            ExitHelp.REFUSED + "the cluster does not define the chain, or another chain uses the node",
             ExitHelp.NO_LEADER_IN_TIME
         })
 public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Result> {
@@ -82,10 +82,10 @@ public final class ChainSetCommand extends ChangingCommand<ChainSetCommand.Resul
     @Override
     protected void print(Result result, PrintWriter out) {
         if (!result.changed()) {
-            out.println(id + " has these settings already.");
+            out.println(id + " already has these settings.");
             return;
         }
-        out.println(id + (dryRun() ? " would change:" : " is changed:"));
+        out.println(id + (dryRun() ? " would change:" : " was changed:"));
         ChainText.difference(result.before(), result.chain()).forEach(line -> out.println("  " + line));
         result.nodes().forEach(node -> node.print(out));
         result.warnings().forEach(warning -> out.println("  " + warning));

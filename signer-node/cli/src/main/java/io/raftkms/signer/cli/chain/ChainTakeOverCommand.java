@@ -62,9 +62,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "take-over",
         description = {
-            "Let the cluster sign for a prepared chain, and show the progress until a vote is in a block.",
-            "With RPC, which a relay reads by default, no state file is needed: start the command while the old signer"
-                    + " runs, and stop that signer when the command asks. If the command is interrupted, run it again."
+            "Start signing for a prepared chain, and show the progress until a vote appears in a block.",
+            "You need no state file if the cluster can read the chain's RPC, which a relay"
+                    + " provides by default. In that case, start the command while the old signer is"
+                    + " running, and stop that signer when the command tells you to. If the command is"
+                    + " interrupted, run it again."
         },
         exitCodeList = {
             ExitHelp.OK
@@ -72,7 +74,8 @@ import picocli.CommandLine.Parameters;
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the state file is missing or unreadable",
-            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member leads",
+            ExitHelp.WRONG_PLACE
+                    + "the member is not running, or the key is sealed and another member is the leader",
             ExitHelp.REFUSED + "the take-over is refused or not confirmed, or no vote was seen in time",
             ExitHelp.NO_LEADER_IN_TIME
         })
@@ -83,7 +86,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     /** Longer than an election. */
     private static final Duration NEXT_LEADER = Duration.ofSeconds(5);
 
-    @Parameters(paramLabel = "ID", description = "The chain.")
+    @Parameters(paramLabel = "ID", description = "The chain id.")
     private String id;
 
     @Option(
@@ -91,8 +94,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             paramLabel = "FILE",
             arity = "1..*",
             description =
-                    "The state file of the node, tmkms or Horcrux, copied after that signer was stopped. Of Horcrux,"
-                            + " give both files of every cosigner.")
+                    "Import this state file of the node, tmkms or Horcrux. Copy the file after you"
+                            + " stop that signer. For Horcrux, give both files of every cosigner.")
     private List<Path> stateFiles = List.of();
 
     @Mixin
@@ -100,13 +103,14 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
 
     @Option(
             names = "--old-signer-stopped",
-            description = "State that the previous signer of this key is stopped for good.")
+            description = "Confirm that the previous signer of this key is permanently stopped.")
     private boolean oldSignerStopped;
 
     @Option(
             names = "--height",
             paramLabel = "H",
-            description = "Without a state file: give the chain's height from a block explorer instead of typing it.")
+            description = "Use this current chain height, taken from a block explorer, instead of asking for it."
+                    + " Applies only without a state file.")
     private Long height;
 
     @Mixin
@@ -118,7 +122,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Wait at most about this long for a vote; 600 unless given.")
+            description = "Wait up to about this many seconds for a vote. Default: 600.")
     private int seconds = 600;
 
     @Option(names = "--no-wait", description = "Do not wait for a vote after the key is enrolled.")
@@ -142,11 +146,11 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         require(stateFiles.isEmpty() || !newChain.given(), "give --state or --new-chain, not both");
         require(
                 !stateFiles.isEmpty() || !chainWaits.given(),
-                "--chain-waits needs --state: only the old signer's state file shows what the key has signed at the"
-                        + " height at which the chain waits");
-        require(height == null || withoutFile, "--height goes with neither --state nor --new-chain");
-        require(height == null || height >= 1, "--height is 1 or more, not " + height);
-        require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+                "--chain-waits needs --state: only the old signer's state file shows what the key"
+                        + " has signed at the halted height");
+        require(height == null || withoutFile, "--height cannot be combined with --state or --new-chain");
+        require(height == null || height >= 1, "--height must be 1 or more, not " + height);
+        require(seconds >= 0, "--wait must be 0 or more, not " + seconds);
         watch.check(this);
         require(!watch.watches() || !stateFiles.isEmpty(), "--watch-blocks needs --state");
     }
@@ -186,7 +190,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         }
         say("enrolled: nothing is signed at or below " + Text.mark(mark));
         if (chainWaits.given()) {
-            say("Restart the validator node if it has already asked: it never repeats a request that was refused.");
+            say("Restart the validator node if it has already requested a signature: it never repeats"
+                    + " a request that was refused.");
         }
         TakeOverProgress progress =
                 new TakeOverProgress(connection, key, chain, watch.addresses(), nodeSetup, this::say);
@@ -198,7 +203,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         if (newChain.given()) {
             throw refused(
                     "the key of " + id + " is sealed, so another signer may have signed with it",
-                    "Leave out --new-chain. Give --rpc, or that signer's newest state file with --state.");
+                    "Omit --new-chain. Give --rpc, or that signer's newest state file with --state.");
         }
         if (!dryRun()) {
             connection.requireLeader(this::line);
@@ -280,7 +285,8 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         long floor = Math.max(shown, height == null ? 0 : height);
         EnrolmentReport plan =
                 connection.call(AdminRoute.IMPORT, ImportRequest.withoutFile(id, publicKey, floor, true));
-        say(id + " is at height " + shown + ", and its recent commits have more than two thirds without this key");
+        say(id + " is at height " + shown
+                + ", and its recent commits have more than two thirds of the voting power without this key");
         if (dryRun()) {
             return plan.mark();
         }
@@ -343,9 +349,11 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
                         .sources()
                         .usesRelays()) {
             throw refused(
-                    id + " is read through its relay, which could confirm the mark in place of the node in --rpc",
-                    "To believe only that node, give it to the chain, and repeat this command without --rpc: "
-                            + commandLine("chain set " + id) + " --rpc URL");
+                    id + " is read through its relay, so the relay could confirm the mark instead of"
+                            + " the node in --rpc",
+                    "To trust only that node, set it as the chain's RPC address, and then repeat"
+                            + " the take-over without --rpc. To set it, run: " + commandLine("chain set " + id)
+                            + " --rpc URL");
         }
     }
 
@@ -362,9 +370,9 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         if (height < before || height - Math.max(before, after) > AHEAD) {
             throw new CommandException(
                     MessageCode.NOT_CONFIRMED,
-                    "the answer was not the height " + before + ", or one shortly after it",
-                    "Run the command again, and type the height. If the explorer is far ahead, the RPC node is behind:"
-                            + " give another one with --rpc.");
+                    "the answer was not the height " + before + " or a slightly higher height",
+                    "Run the command again, and type the height. If the explorer is far ahead, the"
+                            + " RPC node is behind: give a different node with --rpc.");
         }
         return height;
     }
@@ -374,7 +382,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         String withFile = "stop the old signer, and give its state file with --state";
         if (!chain.hasRpc()) {
             throw refused(
-                    id + " has no rpc, so the cluster cannot find out where the chain is",
+                    id + " has no RPC address, so the cluster cannot find the chain's height",
                     "Add --rpc with the address of a node of the chain, or " + withFile
                             + ". If the key has never signed on this chain, add --new-chain.");
         }
@@ -399,12 +407,13 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
             if (height != null && height - newest > AHEAD) {
                 throw refused(
                         "--height is " + height + ", but RPC shows " + id + " at height " + newest,
-                        "Check the height. If it is right, the RPC node is behind: give another one with --rpc.");
+                        "Check the height. If it is right, the RPC node is behind: give a"
+                                + " different node with --rpc.");
             }
             return newest;
         } catch (IOException e) {
             String port = chain.sources().usesRelays()
-                    ? " If the node's RPC listens on another port of 127.0.0.1, name it first: "
+                    ? " If the node's RPC listens on another port of 127.0.0.1, set that port first: "
                             + commandLine("chain set " + id) + " --relay-rpc PORT"
                     : "";
             throw refused(
@@ -426,7 +435,7 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
     }
 
     private static String setup(String node, String line) {
-        return "Put " + line + " into config.toml of " + node + ", and restart the node.";
+        return "Set " + line + " in the config.toml of " + node + ", and restart the node.";
     }
 
     /** The address of a noise link names the node's peer id here, and that of the members in the node's file. */
@@ -473,10 +482,10 @@ final class ChainTakeOverCommand extends ChangingCommand<ChainTakeOverCommand.Re
         } else if (result.seen().block() != null) {
             out.println("vote in block " + result.seen().block() + ": the cluster signs for " + id);
         } else if (noWait) {
-            out.println(id + " is enrolled. To follow it to its first vote, repeat the command without --no-wait.");
+            out.println(id + " is enrolled. To wait for its first vote, repeat the command without --no-wait.");
         } else {
             out.println("precommit signed: the cluster signs for " + id
-                    + ". Without rpc, check in a block explorer that" + " its votes arrive.");
+                    + ". The chain has no RPC address, so check in a block explorer that the votes arrive.");
         }
     }
 }

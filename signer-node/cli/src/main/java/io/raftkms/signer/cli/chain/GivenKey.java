@@ -48,8 +48,8 @@ public final class GivenKey implements AutoCloseable {
             seed.ifPresent(SecretSeed::destroy);
             throw new CommandException(
                     MessageCode.KEY_TYPE_UNSUPPORTED,
-                    "only Ed25519 keys have shares, and this is a " + publicKey.type() + " key",
-                    "Leave out --threshold.");
+                    "only Ed25519 keys can be split into shares, and this is a " + publicKey.type() + " key",
+                    "Omit --threshold.");
         }
         this.publicKey = publicKey;
         this.threshold = threshold;
@@ -147,7 +147,8 @@ public final class GivenKey implements AutoCloseable {
         }
         KeyShare share = content.shard() != null ? content.shard() : onlyShare(name, content.shares(), passphrases);
         if (threshold != null && threshold != share.threshold()) {
-            throw new CommandException(MessageCode.USAGE, name + " has a share with threshold " + share.threshold());
+            throw new CommandException(MessageCode.USAGE, name + " contains a share with threshold "
+                    + share.threshold());
         }
         return new GivenKey(share.publicKey(), share.threshold(), Optional.empty(), Optional.of(share), piped);
     }
@@ -161,7 +162,7 @@ public final class GivenKey implements AutoCloseable {
             if (shares.size() != 1) {
                 throw new KeyFaultException(
                         MessageCode.KEY_DAMAGED,
-                        name + (shares.isEmpty() ? " has no share" : " is in the middle of a refresh"),
+                        name + (shares.isEmpty() ? " contains no share" : " is in the middle of a refresh"),
                         "Give a file with one share, or name the key with --public-key.");
             }
             return shares.get(0);

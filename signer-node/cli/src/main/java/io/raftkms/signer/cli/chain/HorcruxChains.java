@@ -38,7 +38,8 @@ final class HorcruxChains {
         Integer threshold = ofShards.orElse(split);
         if (split != null && !split.equals(threshold)) {
             throw yaml.bad(
-                    "its threshold is " + threshold + ", and shards cannot get another one: leave out --threshold");
+                    "its threshold is " + threshold
+                            + ", and an import cannot change the threshold of shards: omit --threshold");
         }
         if (v2) {
             Path key = path("key-file", shards ? "share.json" : "priv_validator_key.json");
@@ -87,10 +88,11 @@ final class HorcruxChains {
     private static List<String> notes(boolean shards, List<String> nodes) {
         List<String> notes = new ArrayList<>();
         if (shards) {
-            notes.add("Only this member has got this shard. Run the same command on each other cosigner's host; never"
-                    + " copy a shard to another host.");
+            notes.add("The shard is stored only on this member. Run the same command on the host of every"
+                    + " other cosigner. Never copy a shard to another host.");
             notes.add("Keep Horcrux running until `raftkms chain show` says that the threshold is verified.");
-            notes.add("After Horcrux has stopped, give take-over the state files of all cosigners with --state.");
+            notes.add("After Horcrux has stopped, pass the state files of all cosigners to `chain take-over`"
+                    + " with --state.");
         }
         if (!nodes.isEmpty()) {
             notes.add("This cosigner dials " + String.join(", ", nodes) + ".");

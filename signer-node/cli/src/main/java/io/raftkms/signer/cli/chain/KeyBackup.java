@@ -38,8 +38,8 @@ final class KeyBackup {
             names = "--backup",
             paramLabel = "FILE",
             description =
-                    "Write the new key to this file (mode 0600), which is never overwritten. Without a passphrase,"
-                            + " it has the form of a priv_validator_key.json.")
+                    "Write the new key to this file (mode 0600), which is never overwritten."
+                            + " Without a passphrase, the file has the format of a priv_validator_key.json.")
     private Path file;
 
     @Option(
@@ -48,7 +48,7 @@ final class KeyBackup {
             description = "Encrypt the backup with the passphrase in this file.")
     private Path passphraseFile;
 
-    @Option(names = "--no-backup", description = "Write no backup. The new key then exists only on the members.")
+    @Option(names = "--no-backup", description = "Do not write a backup. The new key then exists only on the members.")
     private boolean declined;
 
     /** @param generates whether the command line lets the command generate a key */
@@ -79,11 +79,11 @@ final class KeyBackup {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
                     "the backup cannot be written to " + target + "; nothing was changed",
-                    "Give --backup with a file in a directory that this user may write to.");
+                    "Give --backup with a file in a directory that this user can write to.");
         }
         Path unfinished = unfinished(environment, id);
         if (Files.exists(unfinished)) {
-            say.accept("Continuing with the key that an earlier run has written to " + unfinished + ".");
+            say.accept("Continuing with the key that an earlier run wrote to " + unfinished + ".");
             return read(environment, unfinished);
         }
         SecretSeed seed = SecretSeed.random(type, environment.random());
@@ -115,9 +115,11 @@ final class KeyBackup {
         }
         throw new CommandException(
                 MessageCode.ROTATION_REFUSED,
-                pending.chainId() + " already rotates to key " + ConsensusAddress.of(pending.publicKey()) + ", and "
-                        + target + " is not its backup. Only the run that generates a key can back it up",
-                "To continue that rotation, leave out --backup. To get another key, cancel it first with --cancel.");
+                pending.chainId() + " already has a pending rotation to key "
+                        + ConsensusAddress.of(pending.publicKey()) + ", and " + target
+                        + " is not its backup. Only the run that generates a key can back it up",
+                "To continue that rotation, omit --backup. To use a different key, first cancel"
+                        + " the rotation with --cancel.");
     }
 
     /** Gives the backup its name. Call it when the chain's definition names the key. */
@@ -142,14 +144,15 @@ final class KeyBackup {
             return;
         }
         if (dryRun) {
-            say.accept("note: without --backup or --no-backup, the command asks whether you decline a backup");
+            say.accept("note: without --backup or --no-backup, the command asks whether to continue without a"
+                    + " backup");
             return;
         }
         new TerminalQuestion(MessageCode.ROTATION_REFUSED, "--backup or --no-backup")
                 .require(
                         "no backup",
-                        "Without a backup, the new key is lost with the members' disks. Repeat the command with --backup"
-                                + " FILE, or type \"no backup\" to continue: ",
+                        "Without a backup, the new key is lost if the members' disks are lost."
+                                + " Repeat the command with --backup FILE, or type \"no backup\" to continue: ",
                         "\"no backup\"; nothing was changed");
     }
 
@@ -203,7 +206,8 @@ final class KeyBackup {
     private static CommandException exists(Path target) {
         return new CommandException(
                 MessageCode.FILE_EXISTS,
-                target + " exists and is not overwritten, and no rotation is pending",
-                "For a new rotation, give another file with --backup. To rotate to the key in this file, give it with --key.");
+                target + " already exists and will not be overwritten, and no rotation is pending",
+                "For a new rotation, choose a different file with --backup. To rotate to the key"
+                        + " in this file, give it with --key.");
     }
 }

@@ -64,7 +64,8 @@ final class KeyHolders {
                 throw new CommandException(
                         MessageCode.TAKE_OVER_REFUSED,
                         "the threshold of " + chain.id() + " is not verified: " + why,
-                        "Keep the old signer running. `raftkms cluster status` and docs/horcrux.md show how to correct the threshold.");
+                        "Keep the old signer running. `raftkms cluster status` and"
+                                + " docs/start/move-from-horcrux.md show how to correct the threshold.");
             });
         }
         int needed = Objects.requireNonNullElse(shares.applyTo(chain).threshold(), 1);
@@ -74,9 +75,9 @@ final class KeyHolders {
                     MessageCode.TAKE_OVER_REFUSED,
                     "the key of " + key.chainId() + " is missing or unusable on " + String.join(", ", lacking),
                     "Run `raftkms chain push " + key.chainId()
-                            + "` on a member that has the key, or repeat `raftkms chain"
-                            + " add` with --key. For a shard of Horcrux, run `raftkms chain add --from` on each of these members."
-                            + " If the key is in a device, fix that device.");
+                            + "` on a member that has the key, or repeat `raftkms chain add` with --key. For"
+                            + " a Horcrux shard, run `raftkms chain add --from` on each of these members. If"
+                            + " the key is in a device, fix that device.");
         }
         List<String> silent = members.stream()
                 .filter(member -> member.facts() == null)
@@ -85,7 +86,7 @@ final class KeyHolders {
         if (members.size() - silent.size() < needed) {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
-                    needed + " members sign together, and there is no answer from " + String.join(", ", silent),
+                    needed + " members are needed to sign, but there is no answer from " + String.join(", ", silent),
                     "Start these members.");
         }
         silent.forEach(name -> say.accept("warning: member " + name + " does not answer, and may lack the key"));
@@ -111,8 +112,9 @@ final class KeyHolders {
         if (!older.isEmpty()) {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
-                    "the release on " + String.join(", ", older) + " does not know " + network.setting(),
-                    "Upgrade raftkms there (docs/getting-started.md#upgrade), then run the same command again.");
+                    "the raftkms version on " + String.join(", ", older) + " does not support " + network.setting(),
+                    "Upgrade raftkms on those members (docs/operate/upgrade.md), then run the same"
+                            + " command again.");
         }
     }
 
@@ -144,7 +146,7 @@ final class KeyHolders {
             throw new CommandException(
                     MessageCode.TAKE_OVER_REFUSED,
                     "the members dial the node of " + chainId
-                            + " with different noise identities, and a node admits only one",
+                            + " with different noise identities, but a node accepts only one identity",
                     "Copy " + ValidatorSettings.DEFAULT_SECRET_KEY
                             + " from one member to the others, and reload them.");
         }

@@ -19,23 +19,25 @@ public final class KeyOptions {
             names = "--key",
             paramLabel = "FILE",
             description =
-                    "Send this key to the members: a priv_validator_key.json or a key file; - reads standard input."
-                            + " A share file or a shard of Horcrux is stored only on this member.")
+                    "Send this key to the members: a priv_validator_key.json or a key file. Use -"
+                            + " to read standard input. A share file or a Horcrux shard is stored only on"
+                            + " this member.")
     private Path file;
 
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
-            description = "Send nothing, and name a key that a member already has, in a device or as a share; "
-                    + PublicKeyArgument.FORMS + ".")
+            description = "Use a key that a member already has, in a device or as a share, instead of sending a"
+                    + " key. Give its public key " + PublicKeyArgument.FORMS + ".")
     private String publicKey;
 
     @Option(
             names = "--threshold",
             paramLabel = "T",
             description =
-                    "Sign with shares, any T of them together. With a whole key, split it here and send each member"
-                            + " its own share; all members with keys must be running.")
+                    "Sign with key shares, of which any T can sign together. A whole key is split"
+                            + " on this host, and each member receives its own share. For a split, all"
+                            + " members with keys must be running.")
     private Integer threshold;
 
     @Option(names = "--yes", description = "Do not ask for confirmation.")
@@ -45,7 +47,8 @@ public final class KeyOptions {
             names = "--to",
             paramLabel = "FINGERPRINT",
             description =
-                    "With --yes: also send keys to the new member with this certificate. Repeat it for several members.")
+                    "With --yes: also send keys to the new member that has this certificate"
+                            + " fingerprint. Repeat for several members.")
     private List<String> to = List.of();
 
     /** Fingerprints of new members that the operator has confirmed in advance. */
@@ -86,14 +89,15 @@ public final class KeyOptions {
         boolean piped = file.toString().equals("-");
         require(
                 !piped || System.console() == null,
-                "--key - reads the key from a pipe, such as `gpg -d key.gpg | raftkms chain add …`; a terminal would show it");
+                "--key - reads the key from a pipe, such as `gpg -d key.gpg | raftkms chain add"
+                        + " …`. A key typed into a terminal would be visible");
         return piped ? GivenKey.ofStandardInput(System.in, form) : GivenKey.ofFile(environment.path(file), form);
     }
 
     void checkThreshold() {
         require(
                 threshold == null || (threshold >= 2 && threshold <= KeyShare.HIGHEST_INDEX),
-                "--threshold is 2 to " + KeyShare.HIGHEST_INDEX);
+                "--threshold must be 2 to " + KeyShare.HIGHEST_INDEX);
     }
 
     private void require(boolean holds, String otherwise) {

@@ -61,7 +61,7 @@ public final class KeyPush {
             for (Receiver member : members) {
                 if (member.unreachable() != null) {
                     out.println(member.name() + " is unreachable (" + member.unreachable()
-                            + ") and got no key. When it runs again, repeat this command.");
+                            + ") and did not receive a key. When it is running again, repeat this command.");
                 } else if (!member.keys().isEmpty()) {
                     out.println(member.name()
                             + (dryRun ? " would store " : " has stored ")
@@ -70,8 +70,9 @@ public final class KeyPush {
                 }
             }
             for (Repair repair : repairs) {
-                out.println(repair.member() + " lacks shares, which are never sent. Run " + repair.threshold()
-                        + " of these commands within 15 minutes, each on its own member:");
+                out.println(repair.member()
+                        + " is missing key shares, which must be repaired because they are never copied. Run "
+                        + repair.threshold() + " of these commands within 15 minutes, each on the member shown:");
                 repair.commands().forEach((name, command) -> out.println("  on " + name + ": " + command));
             }
         }
@@ -187,7 +188,8 @@ public final class KeyPush {
                 requireKnown(plan);
             } else {
                 err.println(
-                        "Compare each fingerprint with the one that `raftkms cluster cert show` prints on that member.");
+                        "Compare each fingerprint with the output of `raftkms cluster cert show`"
+                                + " on that member.");
                 err.flush();
                 confirm(piped);
             }
@@ -228,11 +230,12 @@ public final class KeyPush {
         table.print(err);
         newReceivers(plan)
                 .forEach(one -> err.println(one.name()
-                        + " is a new receiver for this member. Send it keys only if you have added it yourself."));
+                        + " is a new receiver of keys from this member. Continue only if you added it to the"
+                        + " cluster yourself."));
         if (plan.report().asked().encrypts()
                 && plan.items().stream().anyMatch(item -> !item.to().encrypts())) {
-            err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first set"
-                    + " passphrase_file under [pushed_keys] there.");
+            err.println("This member encrypts its pushed keys, but a receiver does not. To change that, first"
+                    + " set passphrase_file under [pushed_keys] on the receiver.");
         }
     }
 
@@ -249,7 +252,7 @@ public final class KeyPush {
             if (to.stream().noneMatch(given -> given.replace(":", "").equalsIgnoreCase(digits))) {
                 throw new CommandException(
                         QUESTION.unconfirmed(),
-                        one.name() + " is a new receiver, which --yes alone does not confirm",
+                        one.name() + " is a new receiver of keys, and --yes is not enough to confirm a new receiver",
                         "Run `raftkms cluster cert show` on " + one.name()
                                 + ", and give its fingerprint with --to. Or run this command without --yes.");
             }
@@ -268,7 +271,8 @@ public final class KeyPush {
             answer = terminal.readLine();
         } catch (IOException e) {
             throw new CommandException(
-                    QUESTION.unconfirmed(), "there is no terminal to ask on, and --yes was not given");
+                    QUESTION.unconfirmed(),
+                            "cannot ask for confirmation: there is no terminal, and --yes was not given");
         }
         if (answer == null || !answer.strip().equals("yes")) {
             throw new CommandException(QUESTION.unconfirmed(), "the answer was not yes");

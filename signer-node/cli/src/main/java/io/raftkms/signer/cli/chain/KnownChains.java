@@ -140,8 +140,8 @@ final class KnownChains {
         if (isOnlyInFiles(id)) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    id + " is in the raftkms.toml of a member",
-                    "Move it into the cluster first, on that member: " + commandLine.apply("chain adopt " + id));
+                    id + " is configured in the raftkms.toml of a member",
+                    "Move it into the cluster first. On that member, run: " + commandLine.apply("chain adopt " + id));
         }
     }
 
@@ -198,7 +198,7 @@ final class KnownChains {
         if (addresses.stream().anyMatch(address -> loopbackPort(address).isEmpty())) {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    dials + ", and a definition can name only a plain TCP port on loopback",
+                    dials + ", but a chain definition can contain only a plain TCP port on loopback",
                     "Give a port: --relay " + relay + ":PORT. The relay uses it only after you have deleted the chain's"
                             + " [[validator]] from its relay.toml.");
         }
@@ -210,7 +210,7 @@ final class KnownChains {
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
                     dials,
-                    "Give --relay " + relay + ":PORT for each node that it should keep.");
+                    "Give --relay " + relay + ":PORT for each node that the relay should keep.");
         }
         return ports.stream().findFirst();
     }
@@ -255,7 +255,8 @@ final class KnownChains {
                 .ifPresent(warnings::add);
         for (RelayNode node : chain.relays()) {
             if (definitions.relay(node.relay()).map(RelayDefinition::removed).orElse(true)) {
-                warnings.add("The cluster has not admitted a relay " + node.relay() + ". " + howToAdmit(node.relay()));
+                warnings.add("The cluster has not admitted a relay named " + node.relay() + ". "
+                        + howToAdmit(node.relay()));
             }
         }
         status.relays().stream()
@@ -267,12 +268,14 @@ final class KnownChains {
                         chain.relays().stream().noneMatch(node -> node.relay().equals(name)))
                 .distinct()
                 .forEach(
-                        name -> warnings.add("Relay " + name + " has a link for this chain, but the definition does not"
-                                + " name it. If its certificate from the CA names the chain, it goes on getting signatures. To end"
-                                + " that link, delete the chain's [[validator]] from its relay.toml and reload it."));
+                        name -> warnings.add("Relay " + name
+                                + " has a link for this chain, but the definition does not list the relay."
+                                + " If its CA-issued certificate lists the chain, the relay keeps getting"
+                                + " signatures. To close that link, delete the chain's [[validator]] from"
+                                + " its relay.toml and reload it."));
         if (chain.validators().stream().anyMatch(address -> address.startsWith(ValidatorAddress.NOISE))) {
-            warnings.add("A node on noise:// admits one identity. Every member needs the same identity key, by default "
-                    + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
+            warnings.add("A node on noise:// accepts only one identity. Every member needs the same identity"
+                    + " key, by default " + ValidatorSettings.DEFAULT_SECRET_KEY + ".");
         }
         if (chain.stopOnForeignSignature()
                 && RpcSources.of(chain).isEmpty()
@@ -284,8 +287,8 @@ final class KnownChains {
 
     private String howToAdmit(String relay) {
         if (status.relays().stream().anyMatch(heard -> heard.name().equals(relay))) {
-            return "It runs with a certificate, and gets this chain only after its key is admitted. On its host,"
-                    + " `raftkms config check relay.toml` prints the command.";
+            return "The relay uses a certificate, and serves this chain only after its key is admitted."
+                    + " On its host, `raftkms config check relay.toml` prints the command.";
         }
         return "Create it on the node's host: "
                 + connection.get(AdminRoute.RELAYS).initCommand(relay);

@@ -18,13 +18,14 @@ final class NewChainOption {
     @Option(
             names = "--new-chain",
             description =
-                    "State that the key has never signed on this chain, and that no other signer will use it there.")
+                    "Confirm that the key has never signed on this chain, and that no other signer"
+                            + " will use it there.")
     private boolean given;
 
     @Option(
             names = "--initial-height",
             paramLabel = "H",
-            description = "First height of the new chain; 1 unless given.")
+            description = "Set the first height of the new chain. Default: 1.")
     private Long initialHeight;
 
     boolean given() {
@@ -33,7 +34,7 @@ final class NewChainOption {
 
     void check(BaseCommand command) {
         command.require(given || initialHeight == null, "--initial-height needs --new-chain");
-        command.require(first() >= 1, "--initial-height is 1 or more, not " + initialHeight);
+        command.require(first() >= 1, "--initial-height must be 1 or more, not " + initialHeight);
     }
 
     long first() {

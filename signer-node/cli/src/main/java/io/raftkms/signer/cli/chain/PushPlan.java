@@ -92,19 +92,22 @@ final class PushPlan implements AutoCloseable {
                             "the members have key " + address + " " + form(present) + ", so it cannot also be used "
                                     + form(key.threshold()) + ". Nothing was sent",
                             "To use their shares, give --public-key and --threshold " + present
-                                    + ". If they were imported with a wrong threshold, see docs/horcrux.md.");
+                                    + ". If they were imported with a wrong threshold, see"
+                                    + " docs/start/move-from-horcrux.md.");
                 });
         if (key.wasTyped() && lacking(address).size() == reachable().size()) {
             throw new CommandException(
                     MessageCode.KEY_NOT_STORED,
-                    "no reachable member has the key that --public-key names. A private key looks the same, so it is not used",
+                    "no reachable member has the key given in --public-key. The value is not used,"
+                            + " because it could be a private key given by mistake",
                     "Add the device or the share under [providers] on a member, run raftkms reload there, and repeat the command. For a file, use --key.");
         }
         int count = report.holders().size();
         if (key.threshold() != null && key.threshold() > count) {
             throw new CommandException(
                     MessageCode.USAGE,
-                    "the threshold " + key.threshold() + " is above the number of voters with keys, " + count);
+                    "the threshold " + key.threshold() + " is higher than the number of voting members with keys ("
+                            + count + ")");
         }
         if (key.seed().isPresent() && key.threshold() == null) {
             lacking(address)
@@ -136,7 +139,7 @@ final class PushPlan implements AutoCloseable {
             } else if (held.filter(other -> other.index() == share.index()).isPresent()) {
                 throw new CommandException(
                         MessageCode.KEY_NOT_STORED,
-                        holder.name() + " has share " + share.index() + " of key " + address + " already",
+                        holder.name() + " already has share " + share.index() + " of key " + address,
                         "Give each member its own share.");
             }
         }
@@ -148,7 +151,7 @@ final class PushPlan implements AutoCloseable {
             if (holder.unreachable() != null) {
                 throw new CommandException(
                         MessageCode.KEY_NOT_STORED,
-                        "a split needs every member with keys, and " + holder.name() + " is unreachable: "
+                        "splitting a key needs every member with keys, but " + holder.name() + " is unreachable: "
                                 + holder.unreachable() + ". Nothing was sent",
                         "Start " + holder.name() + ", and repeat the command.");
             }
@@ -176,11 +179,14 @@ final class PushPlan implements AutoCloseable {
             } else if (!isShare(held.get(), shares.get(i))) {
                 throw new CommandException(
                         MessageCode.KEY_NOT_STORED,
-                        holder.name() + " has " + held.get().place() + " from another split or a refresh, and shares"
-                                + " are never mixed or overwritten. Nothing was sent",
-                        "Repeat an interrupted split on the member where you began it. To use these shares as they are, give --public-key instead of --key. "
-                                + "If a chain uses the key, run `raftkms chain push`: it says how to repair a missing share. If no"
-                                + " chain has ever used these shares, shred that file on every member, and repeat the command.");
+                        holder.name() + " has " + held.get().place()
+                                + " from a different split or a refresh, and shares are never mixed or"
+                                + " overwritten. Nothing was sent",
+                        "If a split was interrupted, repeat it on the member where you started it."
+                                + " To use these shares as they are, give --public-key instead of --key. If"
+                                + " a chain uses the key, run `raftkms chain push`: it says how to repair a"
+                                + " missing share. If no chain has ever used these shares, shred that file"
+                                + " on every member, and repeat the command.");
             }
         }
     }

@@ -23,7 +23,7 @@ public record RefusedChain(String chainId, String cause, String next) {
             throw new CommandException(refused.stream()
                     .map(one -> new Failure(
                             MessageCode.DEFINITION_REFUSED,
-                            one.chainId + " was left out: " + one.cause,
+                            one.chainId + " was skipped: " + one.cause,
                             Optional.ofNullable(one.next)))
                     .toList());
         }

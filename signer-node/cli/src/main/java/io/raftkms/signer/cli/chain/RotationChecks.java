@@ -38,8 +38,9 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
 
     /** Only RPC tells the cluster when to switch. The leader's view counts: this host may reach other nodes. */
     void requireRpc(String setCommand) {
-        String advice = "Name the RPC address of a node of this chain, best the validator's own, with "
-                + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + " of: " + setCommand;
+        String advice = "Set the RPC address of a node of this chain, preferably the validator's own node. Run"
+                + " this command with " + (chain.relays().isEmpty() ? "--rpc" : "--rpc or --relay-rpc") + ": "
+                + setCommand;
         boolean configured = !chain.relays().isEmpty()
                 || DefinedChains.addTo(connection.configuration(), Map.of(chain.id(), chain))
                         .chain(chain.id())
@@ -53,14 +54,14 @@ record RotationChecks(MemberConnection connection, ChainDefinition chain) {
         if (seen.isEmpty()) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
-                    chain.id() + " has no RPC, so the cluster could not see when the chain changes the key",
+                    chain.id() + " has no RPC address, so the cluster cannot detect when the chain changes the key",
                     advice);
         }
         if (!answers(seen.get())) {
             throw new CommandException(
                     MessageCode.ROTATION_REFUSED,
                     "the leader cannot read " + chain.id()
-                            + " by RPC, so it could not see when the chain changes the key: "
+                            + " through RPC, so it cannot detect when the chain changes the key: "
                             + Objects.requireNonNullElse(seen.get().trouble(), "no answer yet"),
                     "Fix the node and repeat the command. " + advice);
         }

@@ -138,8 +138,8 @@ final class TakeOverProgress {
             chain.halt().ifPresent(halt -> {
                 haltTold = true;
                 say.accept(halt + ". Without new blocks, RPC cannot confirm the mark. If the chain waits for this"
-                        + " validator, repeat this command without --height, with --chain-waits, and with the old"
-                        + " signer's state file in --state.");
+                        + " validator, repeat this command with --chain-waits, give the old signer's state"
+                        + " file with --state, and omit --height.");
             });
         }
     }
@@ -269,7 +269,7 @@ final class TakeOverProgress {
             if (failed.failures().get(0).code() != MessageCode.CONFIRMATION_REFUSED) {
                 throw failed;
             }
-            once("RPC does not confirm the mark: " + failed.failures().get(0).detail());
+            once("RPC cannot confirm the mark: " + failed.failures().get(0).detail());
         }
     }
 

@@ -51,8 +51,8 @@ final class TmkmsChains {
         if (chain.commits().stream()
                 .flatMap(commits -> commits.addresses().stream())
                 .anyMatch(address -> !FileChain.canBeDefined(address))) {
-            notes.add("An rpc address with a path or a user name was left out. Put one with a path into each"
-                    + " member's raftkms.toml; a user name is not supported.");
+            notes.add("An RPC address was skipped because it contains a path or a user name. Add an address"
+                    + " with a path to each member's raftkms.toml. User names are not supported.");
         }
         List<String> sockets = file.validators().stream()
                 .filter(node -> node.chainId().equals(chain.id()) && node.address() instanceof ValidatorAddress.Unix)
@@ -79,7 +79,7 @@ final class TmkmsChains {
         }
         throw new CommandException(
                 MessageCode.DEFINITION_REFUSED,
-                "the file does not say which public key " + key.name() + " has",
+                "the file does not specify the public key of " + key.name(),
                 "Run this command again for this chain alone, with its id and --public-key.");
     }
 
@@ -97,7 +97,7 @@ final class TmkmsChains {
             seed.destroy();
             throw new CommandException(
                     MessageCode.DEFINITION_REFUSED,
-                    file.path() + " has the key " + found.hex() + ", but public_key is "
+                    file.path() + " contains the key " + found.hex() + ", but public_key is "
                             + file.publicKey().orElseThrow().hex(),
                     "Correct path or public_key in the file.");
         }
@@ -114,10 +114,11 @@ final class TmkmsChains {
                 .filter(Files::exists)
                 .toList();
         if (found.size() != 1) {
-            notes.add((found.isEmpty()
+            notes.add(
+                    (found.isEmpty()
                             ? "The state file " + state.file() + " was not found."
                             : "There are two state files: " + found.get(0) + " and " + found.get(1) + ".")
-                    + " Give the file that tmkms wrote last to take-over with --state.");
+                    + " Pass the file that tmkms wrote last to `chain take-over` with --state.");
             return List.of();
         }
         if (!state.file().isAbsolute()) {

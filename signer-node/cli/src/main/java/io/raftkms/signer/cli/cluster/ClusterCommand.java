@@ -64,7 +64,7 @@ public final class ClusterCommand extends CommandGroup {
             name = "transfer",
             description = "Transfer leadership to another member while signing continues.",
             exitCodeList = {
-                ExitHelp.OK + "another member leads",
+                ExitHelp.OK + "leadership was transferred",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
@@ -74,7 +74,7 @@ public final class ClusterCommand extends CommandGroup {
         @Option(
                 names = "--to",
                 paramLabel = "MEMBER",
-                description = "The new leader; default: the most up-to-date follower.")
+                description = "Transfer leadership to this member. Default: the most up-to-date follower.")
         private String to;
 
         ClusterTransferCommand(Environment environment) {
@@ -91,14 +91,14 @@ public final class ClusterCommand extends CommandGroup {
 
         @Override
         protected void print(TransferReport report, PrintWriter out) {
-            out.println(report.leader() + " leads, after " + report.milliseconds() + " ms");
+            out.println(report.leader() + " leads; the transfer took " + report.milliseconds() + " ms");
         }
     }
 
     /** What {@code cluster drain} and {@code cluster undrain} have in common. */
     @Command(
             exitCodeList = {
-                ExitHelp.OK + "done, or already done",
+                ExitHelp.OK + "the change is complete, or was already made",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING,
@@ -129,8 +129,9 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "drain",
             description =
-                    "Drain this member before planned work on its host: it gives up leadership and does not stand for"
-                            + " election until it is undrained, even after a restart. It keeps voting and signing.")
+                    "Drain this member before maintenance on its host. The member gives up"
+                            + " leadership and does not stand for election until you run `cluster undrain`,"
+                            + " even after a restart. It keeps signing and taking part in Raft votes.")
     static final class ClusterDrainCommand extends DrainingCommand {
         @Option(
                 names = "--allow-outage",
@@ -164,7 +165,7 @@ public final class ClusterCommand extends CommandGroup {
     }
 
     /** {@code raftkms cluster undrain}. */
-    @Command(name = "undrain", description = "Let this member stand for election again.")
+    @Command(name = "undrain", description = "Let a drained member stand for election again.")
     static final class ClusterUndrainCommand extends DrainingCommand {
         ClusterUndrainCommand(Environment environment) {
             super(environment, AdminRoute.UNDRAIN);
@@ -175,16 +176,16 @@ public final class ClusterCommand extends CommandGroup {
     @Command(
             name = "finalize-upgrade",
             description = {
-                "Run this after every member was upgraded: the cluster then uses the new log entry version. Members cannot"
-                        + " return to the old version of raftkms.",
-                "Refused until every member reports that it knows the new version. It may be repeated."
+                "Switch the cluster to the new log entry version after you have upgraded every"
+                        + " member. Members can then no longer be downgraded to the old version of raftkms.",
+                "The command is refused until every member supports the new version. It is safe to" + " repeat."
             },
             exitCodeList = {
-                ExitHelp.OK + "the cluster uses the newest log entry version that all its members know",
+                ExitHelp.OK + "the cluster uses the newest log entry version that all its members support",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-                ExitHelp.REFUSED + "a member does not answer or runs an older program",
+                ExitHelp.REFUSED + "a member does not answer or runs an older version",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class ClusterFinalizeUpgradeCommand extends MemberCommand<UpgradeReport> {
@@ -205,7 +206,7 @@ public final class ClusterCommand extends CommandGroup {
             out.println(
                     report.already()
                             ? "nothing to do: log entries have version " + report.version()
-                                    + ", and no member knows a newer one"
+                                    + ", and no member supports a newer version"
                             : "log entries have version " + report.version() + " from now on");
         }
     }

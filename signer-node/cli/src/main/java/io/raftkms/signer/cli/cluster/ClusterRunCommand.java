@@ -26,10 +26,12 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "run",
         description = {
-            "Run all members from a directory of `cluster init` in the foreground; each log line starts with the"
-                    + " member's name.",
-            "If a member stops, its exit code or signal is shown with what to do; the others keep running.",
-            "For trying out a cluster on one machine: if that machine fails, all members fail."
+            "Run all members that `cluster init` created in a directory, in the foreground. Each"
+                    + " log line starts with the member's name.",
+            "If a member exits, the command shows its exit code or signal, and what to do. The"
+                    + " other members keep running.",
+            "Use this command only to try out a cluster on one machine: if that machine fails, all"
+                    + " members fail."
         },
         exitCodeList = {
             ExitHelp.OK + "all members shut down normally",
@@ -70,7 +72,7 @@ public final class ClusterRunCommand extends BaseCommand {
 
     private static List<Path> configurations(Path directory) {
         if (!Files.isDirectory(directory)) {
-            throw new CommandException(MessageCode.FILE_MISSING, directory + " is not a directory");
+            throw new CommandException(MessageCode.FILE_MISSING, directory + " is not a writable directory");
         }
         try (Stream<Path> homes = Files.list(directory)) {
             List<Path> files = homes.map(home -> home.resolve(HomeLayout.CONFIGURATION))
@@ -79,7 +81,8 @@ public final class ClusterRunCommand extends BaseCommand {
                     .toList();
             if (files.isEmpty()) {
                 throw new CommandException(
-                        MessageCode.FILE_MISSING, directory + " has no member's home (NAME/raftkms.toml)");
+                        MessageCode.FILE_MISSING, directory
+                                + " contains no member's home directory (NAME/raftkms.toml)");
             }
             return files;
         } catch (IOException e) {
@@ -125,7 +128,7 @@ public final class ClusterRunCommand extends BaseCommand {
                 return;
             }
             String others = running.stream().map(MemberProcess::name).collect(Collectors.joining(", "));
-            say(end.name(), others.isEmpty() ? "no member runs here any more" : "still running here: " + others);
+            say(end.name(), others.isEmpty() ? "no member is running here anymore" : "still running here: " + others);
             say(end.name(), "To do: " + end.toDo());
         }
 
@@ -174,7 +177,7 @@ public final class ClusterRunCommand extends BaseCommand {
                 1, "SIGHUP",
                 2, "SIGINT",
                 6, "SIGABRT: the JVM crashed",
-                9, "SIGKILL: kill -9, or the kernel for lack of memory",
+                9, "SIGKILL: kill -9, or the kernel's out-of-memory killer",
                 11, "SIGSEGV: the JVM crashed",
                 15, "SIGTERM");
 
@@ -193,7 +196,7 @@ public final class ClusterRunCommand extends BaseCommand {
                 String name = SIGNALS.get(signal);
                 return "killed by signal " + signal + (name == null ? "" : " (" + name + ")");
             }
-            return "ended with exit code " + code
+            return "stopped with exit code " + code
                     + ExitCode.of(code).map(known -> ": " + known.meaning()).orElse("");
         }
 
@@ -201,11 +204,11 @@ public final class ClusterRunCommand extends BaseCommand {
         String toDo() {
             String start = "raftkms start -c " + Text.shellWord(configuration);
             if (code >= REFUSED && code < RESTART) {
-                return "do not start it again: look up its RK code in docs/messages.md; most such members have to be"
-                        + " replaced";
+                return "do not start it again: look up its RK code in docs/reference/messages.md. In most"
+                        + " cases, the member must be replaced";
             }
             boolean mend = code == ExitCode.USAGE.code() || (code >= MEND_FIRST && code < REFUSED);
-            return (mend ? "fix what its message says, then run in another terminal: " : "run in another terminal: ")
+            return (mend ? "fix the error that it reported, then run in another terminal: " : "run in another terminal: ")
                     + start;
         }
     }

@@ -60,25 +60,27 @@ final class MembershipCommands {
                 names = "--ca",
                 paramLabel = "DIR",
                 description =
-                        "To create the home: the ca directory of `cluster init`, which is never stored on a member.")
+                        "In the first step, use this CA directory, which `cluster init` created."
+                                + " Never store it on a member.")
         private Path authority;
 
         @Option(
                 names = "--out",
                 paramLabel = "DIR",
-                description = "To create the home: its directory, which must be new or empty.")
+                description = "In the first step, create the home in this directory, which must be new or empty.")
         private Path out;
 
         @Option(
                 names = "--certificate-days",
                 paramLabel = "DAYS",
                 defaultValue = "730",
-                description = "Validity of the new member's certificate: ${DEFAULT-VALUE} days.")
+                description = "Issue the new member's certificate for this many days. Default: ${DEFAULT-VALUE}.")
         private int certificateDays;
 
         @Option(
                 names = "--listener",
-                description = "The member is a listener: it replicates the log, but has no vote, no keys and no links.")
+                description = "Add the member as a listener, which replicates the log but has no Raft vote, keys"
+                        + " or links.")
         protected boolean listener;
 
         @Mixin
@@ -102,7 +104,7 @@ final class MembershipCommands {
 
         @Override
         public Integer call() {
-            require((authority == null) == (out == null), "--ca and --out go together");
+            require((authority == null) == (out == null), "--ca and --out must be used together");
             try {
                 Configuration configuration = config.configuration();
                 if (authority == null) {
@@ -175,20 +177,22 @@ final class MembershipCommands {
          * @throws IllegalArgumentException if another member uses the same ports; the message says what to write instead
          */
         private void makeHome(Configuration like, MemberArgument argument) {
-            require(certificateDays >= 1 && certificateDays <= 36_500, "--certificate-days is 1 to 36500");
+            require(certificateDays >= 1 && certificateDays <= 36_500, "--certificate-days must be 1 to 36500");
             ClusterSettings cluster = like.cluster()
                     .orElseThrow(() -> new CommandException(
-                            MessageCode.NO_CLUSTER_TABLE, like.file() + " has no [cluster] to join"));
+                            MessageCode.NO_CLUSTER_TABLE, like.file()
+                                    + " has no [cluster] table, so there is no cluster to join"));
             if (cluster.members().stream().anyMatch(one -> one.id().name().equals(argument.name()))) {
                 throw new CommandException(
                         MessageCode.GROUP_CHANGE_FAILED,
-                        "a member named " + argument.name() + " is already configured: give the new one another name");
+                        "a member named " + argument.name()
+                                + " is already configured: give the new member a different name");
             }
-            require(!(listener && argument.witness()), "a witness votes, so it cannot be a --listener");
+            require(!(listener && argument.witness()), "a witness has a Raft vote, so it cannot be a --listener");
             require(
                     !like.isWitness() || listener || argument.witness(),
-                    like.file()
-                            + " is of a witness and names no validator nodes or keys: give -c the file of a member with keys");
+                    like.file() + " belongs to a witness, and lists no validator nodes or keys. Use -c with the"
+                            + " file of a member that has keys");
             Path home = environment.path(out);
             Path ca = environment.path(authority);
             // The places where homes usually are: next to a known home, next to the new one, next to the CA, and here.
@@ -239,7 +243,9 @@ final class MembershipCommands {
             String home = Text.shellWord(Path.of(made.home()));
             int step = 1;
             out.println(
-                    "The home of " + made.member() + " is in " + made.home() + ". The running cluster is unchanged.");
+                    "The home of " + made.member() + " is in " + made.home()
+                            + ". The running cluster is unchanged. In the steps below, replace HOME with the"
+                            + " home directory on the host where you run the command.");
             for (String key : made.missingKeys()) {
                 out.println(
                         "  " + step++ + ". Give it the consensus key: raftkms softsign import priv_validator_key.json "
@@ -251,7 +257,8 @@ final class MembershipCommands {
             for (String key : made.missingIdentities()) {
                 out.println(
                         "  " + step++ + ". Copy " + key
-                                + " of a member to the same place for the new one: a node on noise:// admits only this identity key.");
+                                + " from an existing member to the same path on the new member: a node on"
+                                + " noise:// accepts only this identity key.");
             }
             if (!SocketAddressText.isLoopback(argument.host())) {
                 boolean signs = !listener && !argument.witness();
@@ -265,11 +272,12 @@ final class MembershipCommands {
                     && !argument.witness()
                     && like.pushedKeys().passphraseFile().isPresent()) {
                 out.println(
-                        "  " + step++ + ". Write a passphrase for its pushed keys into the file that passphrase_file"
-                                + " under [pushed_keys] names, with mode 600.");
+                        "  " + step++ + ". Write a passphrase for its pushed keys to a file with mode 0600. Use"
+                                + " the path set in passphrase_file under [pushed_keys].");
             }
             out.println(
-                    "  " + step++ + ". Start it there: raftkms start -c HOME/raftkms.toml. It then waits to be added.");
+                    "  " + step++ + ". Start it on its host: raftkms start -c HOME/raftkms.toml. It then waits to"
+                            + " be added.");
             if (made.repair() == null) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
                 return;
@@ -278,12 +286,12 @@ final class MembershipCommands {
             String add = "raftkms cluster add " + Text.shellWord(made.member()) + " -c HOME/raftkms.toml";
             out.println("  " + step++ + ". On a member of the cluster: " + add);
             out.println("  " + step++
-                    + ". It has no share yet, and must never get a copy of another member's. "
-                    + (add.equals(made.next())
-                            ? "If the last step advises a higher threshold, follow it. Otherwise, on"
+                    + ". The new member has no key share yet. Never copy another member's share to it. "
+                            + (add.equals(made.next())
+                            ? "If the previous step recommends a higher threshold, follow that"
+                                    + " advice. Otherwise, on"
                             : "On")
-                    + " as many other"
-                    + " members as the threshold: " + made.repair());
+                            + " as many other members as the threshold requires, run: " + made.repair());
             if (!add.equals(made.next())) {
                 out.println("  " + step + ". On a member of the cluster: " + made.next());
             }
@@ -294,7 +302,7 @@ final class MembershipCommands {
                     .map(like -> "--threshold " + like.threshold() + " --public-key "
                             + like.publicKey().hex() + (like.salt().isPresent() ? " --encrypt" : ""))
                     .orElse("--threshold T --public-key HEX");
-            return "Make its share file" + (file.path().isAbsolute() ? ", on its host" : "")
+            return "Create its share file" + (file.path().isAbsolute() ? ", on its host" : "")
                     + ": raftkms softsign empty-share " + options + " " + Text.shellWord(home.resolve(file.path()))
                     + (file.like().isPresent()
                             ? ""
@@ -308,18 +316,21 @@ final class MembershipCommands {
             name = "add",
             description = {
                 "Add a new member to a running cluster, in two steps.",
-                "First, with --ca and --out, on the machine with the CA: create its home; MEMBER is "
-                        + MemberArgument.FORM + ". It prints what to copy, and the second command.",
-                "Then, without them, on any member, once the new one is running: add it; MEMBER is "
-                        + JoiningMember.FORM + "."
+                "Step 1: create the new member's home. Run the command with --ca and --out on the"
+                        + " machine with the CA. MEMBER is " + MemberArgument.FORM
+                        + ". The output shows what to copy, and the command for step 2.",
+                "Step 2: add the new member once it is running. Run the command without --ca and"
+                        + " --out on any existing member. MEMBER is " + JoiningMember.FORM + "."
             },
             exitCodeList = {
-                ExitHelp.OK + "done, or already done",
+                ExitHelp.OK + "the change is complete, or was already made",
                 ExitHelp.WRONG_USAGE,
-                "10-13:configuration, directory or CA cannot be used",
+                "10-13:the configuration, directory or CA cannot be used",
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
                 ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
-                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NO_LEADER
+                        + "there was no answer, another change is in progress, or the outcome is unknown:"
+                        + " run the command again"
             })
     static final class ClusterAddCommand extends JoinCommand {
         @Parameters(paramLabel = "MEMBER", description = "The new member.")
@@ -358,23 +369,26 @@ final class MembershipCommands {
     @Command(
             name = "replace",
             description = {
-                "Replace a member while signing continues: add the new one, wait until it is up to date and can sign with"
-                        + " every key, then remove the old one. In two steps, like `cluster add`.",
-                "First, with --ca and --out, on the machine with the CA: create the new member's home; MEMBER is "
-                        + MemberArgument.FORM + ".",
-                "Then, without them, on another member; the old one must not lead. MEMBER is " + JoiningMember.FORM
-                        + "."
+                "Replace a member while signing continues. The command adds the new member, waits"
+                        + " until it is up to date and can sign with every key, and then removes the old member.",
+                "Step 1: create the new member's home. Run the command with --ca and --out on the"
+                        + " machine with the CA. MEMBER is " + MemberArgument.FORM + ".",
+                "Step 2: once the new member is running, run the command without --ca and --out on"
+                        + " a member that stays. The old member must not be the leader. MEMBER is "
+                        + JoiningMember.FORM + "."
             },
             exitCodeList = {
-                ExitHelp.OK + "done, or already done",
+                ExitHelp.OK + "the change is complete, or was already made",
                 ExitHelp.WRONG_USAGE,
-                "10-13:configuration, directory or CA cannot be used, or too few shares would be left",
+                "10-13:the configuration, directory or CA cannot be used, or too few shares would" + " be left",
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
                 ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
-                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NO_LEADER
+                        + "there was no answer, another change is in progress, or the outcome is unknown:"
+                        + " run the command again"
             })
     static final class ClusterReplaceCommand extends JoinCommand {
-        @Parameters(index = "0", paramLabel = "OLD", description = "Name of the member to replace.")
+        @Parameters(index = "0", paramLabel = "OLD", description = "The name of the member to replace.")
         private String old;
 
         @Parameters(index = "1", paramLabel = "MEMBER", description = "The new member.")
@@ -401,9 +415,10 @@ final class MembershipCommands {
         void join(MemberConnection connection, JoiningMember joiner) {
             ClusterReport before = connection.awaitLeader();
             if (old.equals(before.leader())) {
-                throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old + " leads; nothing was changed");
+                throw new CommandException(MessageCode.GROUP_LEADER_STAYS, old
+                        + " is the leader; nothing was changed");
             }
-            requireOneOfBoth(before, joiner);
+            requireOneOfBoth(connection, before, joiner);
             if (listener || joiner.id().isWitness()) {
                 // The leader checks this too, but only after the new member was added.
                 SpareShares.require(before, noSpare.request(old, null));
@@ -416,7 +431,7 @@ final class MembershipCommands {
                     report,
                     out -> MembershipCommands.print(
                             name + " has replaced " + old,
-                            name + " is a member, and none is named " + old + ": nothing to replace",
+                            name + " is already a member, and no member is named " + old + ": nothing to replace",
                             report,
                             out));
             if (!added.already()) {
@@ -439,14 +454,14 @@ final class MembershipCommands {
                 throw new CommandException(
                         first.code(),
                         first.detail(),
-                        "Give " + successor + " the keys, and then repeat this command. Import the keys of chains in"
-                                + " raftkms.toml there. For the cluster's chains, run on a member that has their keys: "
-                                + push.get());
+                        "Give " + successor + " the keys, and then repeat this command. For chains in raftkms.toml,"
+                                + " import the keys on the new member. For chains defined in the cluster,"
+                                + " run this on a member that has their keys: " + push.get());
             }
         }
 
         /** Without this, a mistyped name would add the new member and remove nobody. */
-        private void requireOneOfBoth(ClusterReport now, JoiningMember joiner) {
+        private void requireOneOfBoth(MemberConnection connection, ClusterReport now, JoiningMember joiner) {
             boolean either = now.members().stream()
                     .anyMatch(one ->
                             one.name().equals(old) || joiner.id().toString().equals(one.name() + "#" + one.nonce()));
@@ -454,9 +469,10 @@ final class MembershipCommands {
                 throw new CommandException(
                         MessageCode.GROUP_CHANGE_FAILED,
                         "no member is named " + old + "; nothing was changed",
-                        "check the name in raftkms cluster status. If " + old + " was removed before: "
-                                + "raftkms cluster add " + Text.shellWord(member) + (listener ? " --listener" : "")
-                                + " -c FILE");
+                        "check the name in raftkms cluster status. If " + old
+                                + " was already removed, run: raftkms cluster add " + Text.shellWord(member)
+                                + (listener ? " --listener" : "") + " -c "
+                                + Text.shellWord(connection.configuration().file()));
             }
         }
     }
@@ -465,20 +481,22 @@ final class MembershipCommands {
     @Command(
             name = "remove",
             description = {
-                "Remove a member from a running cluster for good.",
-                "The removed member stops by itself and must not be started again; signing continues."
+                "Permanently remove a member from a running cluster.",
+                "The removed member exits, and must not be started again. Signing continues."
             },
             exitCodeList = {
-                ExitHelp.OK + "done, or already done",
+                ExitHelp.OK + "the change is complete, or was already made",
                 ExitHelp.WRONG_USAGE,
-                "10-11:configuration, CA or directory cannot be used",
+                "10-11:the configuration, CA or directory cannot be used",
                 ExitHelp.KEY + "too few shares would be left",
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
                 ExitHelp.REFUSED + "refused: invalid membership change, or too few voters would be up to date",
-                ExitHelp.NO_LEADER + "no answer, another change in progress, or outcome unknown: run it again"
+                ExitHelp.NO_LEADER
+                        + "there was no answer, another change is in progress, or the outcome is unknown:"
+                        + " run the command again"
             })
     static final class ClusterRemoveCommand extends BaseCommand {
-        @Parameters(paramLabel = "NAME", description = "The member.")
+        @Parameters(paramLabel = "NAME", description = "The name of the member to remove.")
         private String name;
 
         @Mixin
@@ -525,7 +543,7 @@ final class MembershipCommands {
      */
     private static void print(String done, String already, GroupReport report, PrintWriter out) {
         List<String> witnesses = report.witnesses() == null ? List.of() : report.witnesses();
-        out.println((report.already() ? already : done + ", after " + report.milliseconds() + " ms") + ". Voters: "
+        out.println((report.already() ? already : done + " in " + report.milliseconds() + " ms") + ". Voters: "
                 + String.join(", ", report.voters())
                 + (witnesses.isEmpty() ? "" : "; witnesses among them: " + String.join(", ", witnesses))
                 + (report.listeners().isEmpty() ? "" : "; listeners: " + String.join(", ", report.listeners())));
@@ -536,9 +554,10 @@ final class MembershipCommands {
             out.println(NewClusterCommand.ONE_WITH_KEY);
         }
         if (report.voters().size() % 2 == 0) {
-            out.println(NewClusterCommand.evenNumber(report.voters().size()) + " Continue to an odd number.");
+            out.println(NewClusterCommand.evenNumber(report.voters().size())
+                    + " Add or remove a member to reach an odd number.");
         }
-        out.println("The members save this for their next start; raftkms.toml can stay as it is. If one cannot, cluster"
-                + " status says so.");
+        out.println("The members save the new membership, so you do not need to edit raftkms.toml. `cluster"
+                + " status` warns if a member cannot save it.");
     }
 }

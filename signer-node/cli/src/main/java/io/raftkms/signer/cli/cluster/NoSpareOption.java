@@ -8,8 +8,8 @@ final class NoSpareOption {
     @Option(
             names = "--allow-no-spare",
             description =
-                    "With shares: remove the member even if only as many shares remain as a signature needs. Then no"
-                            + " holder may fail, and a lost share cannot be repaired.")
+                    "Remove the member even if no spare key share remains. Signing then stops if"
+                            + " any share holder fails, and a lost share cannot be repaired.")
     private boolean allowed;
 
     /** @param successor null if no member with keys takes its place */

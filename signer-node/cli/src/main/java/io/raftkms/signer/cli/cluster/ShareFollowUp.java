@@ -67,7 +67,8 @@ final class ShareFollowUp {
                 .map(text)
                 .orElse(
                         List.of(
-                                "WARNING: this member cannot tell what became of the shares. Repeat the command on another member."))
+                                "WARNING: this member cannot determine the state of the shares."
+                                        + " Repeat the command on another member."))
                 .forEach(out::println);
         out.flush();
     }

@@ -42,7 +42,7 @@ final class ShareOutlook {
     private List<String> guarantees(FittingShares key, String options) {
         if (key.spare() < 0) {
             return List.of("Fewer than " + key.threshold()
-                    + " members answer with a share that fits. See: raftkms cluster status -c " + file);
+                    + " reachable members have a matching share. See: raftkms cluster status -c " + file);
         }
         List<String> lacking = names(one -> tolerance.lacksShare(one.name(), key));
         List<String> unseen = unseen(key);
@@ -61,20 +61,21 @@ final class ShareOutlook {
         if (!lacking.isEmpty()) {
             String who = String.join(", ", lacking);
             if (weakens) {
-                lines.add("WARNING: a repair of " + who + " would make it " + key.threshold() + " of " + signers.size()
-                        + ", which does not stop an intruder who leads. To keep that protection (" + raised + "), "
-                        + when + runOn(key));
+                lines.add("WARNING: repairing the share of " + who + " would result in " + key.threshold() + " of "
+                        + signers.size()
+                        + " shares, which does not protect against a compromised leader. To keep that"
+                        + " protection (" + raised + "), " + when + runOn(key));
                 lines.add(raise);
             }
             lines.add((weakens
-                            ? "Only if you are replacing a member, repair instead: "
+                            ? "Repair the share instead only if you are replacing a member. In that" + " case, "
                             : "To give " + who + " a share (" + repaired + "), ")
                     + runOn(key));
             lacking.forEach(name -> lines.add("  raftkms cluster shares repair " + name + options));
         }
         if (canRaise && !weakens && unseen.isEmpty()) {
-            lines.add((lacking.isEmpty() ? "To" : "Or, to") + " also stop an intruder who leads (" + raised + "), "
-                    + runOn(key));
+            lines.add((lacking.isEmpty() ? "To" : "Or, to") + " also protect against a compromised leader ("
+                    + raised + "), " + runOn(key));
             lines.add(raise);
         }
         return lines;
@@ -98,13 +99,13 @@ final class ShareOutlook {
      */
     List<String> removedShare(String removed, Tolerance before) {
         return forEachKey((key, options) -> isUseless(removed, key, before)
-                ? List.of("Any share that " + removed + " had is now useless: no member keeps a share that fits it.")
+                ? List.of("Any share that " + removed + " had is now useless: no member keeps a matching share.")
                 : stillFits(removed, key, options));
     }
 
     private List<String> stillFits(String removed, FittingShares key, String options) {
         String warning = "WARNING: the share of " + removed
-                + (key.formerHolders().contains(removed) ? " still fits. " : " may still fit. ");
+                + (key.formerHolders().contains(removed) ? " is still valid. " : " may still be valid. ");
         String refresh = "  raftkms cluster shares refresh" + options;
         List<String> older = names(ShareOutlook::isOlder);
         if (!older.isEmpty()) {
@@ -112,7 +113,8 @@ final class ShareOutlook {
         }
         if (hasNoSpare(key)) {
             String why =
-                    warning + "With only " + key.threshold() + " holders, the members do not refresh by themselves. ";
+                    warning + "With only " + key.threshold()
+                            + " holders, the members do not refresh their shares automatically. ";
             return signers.size() > key.threshold()
                     ? List.of(why + "Give another member a share as shown above, which replaces all shares.")
                     : List.of(
@@ -125,8 +127,8 @@ final class ShareOutlook {
                         warning
                                 + "The members have not finished their refresh. To finish it, or to see why it fails, run:",
                         refresh)
-                : List.of(warning + "The members refresh by themselves when all holders answer: start or replace "
-                        + String.join(", ", silent) + ".");
+                : List.of(warning + "The members refresh their shares automatically once all holders are reachable:"
+                        + " start or replace " + String.join(", ", silent) + ".");
     }
 
     /** Every member must have said so itself, since any of them could keep an old share. */

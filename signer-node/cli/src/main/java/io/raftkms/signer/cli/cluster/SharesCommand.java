@@ -58,12 +58,13 @@ public final class SharesCommand extends CommandGroup {
         lines.add((plan.missing() > 0 ? "The new shares will go to " : "The holders are ")
                 + String.join(", ", plan.holders().keySet()) + ". " + quorum.sentences());
         if (!plan.newcomers().isEmpty()) {
-            lines.add("New among them: " + String.join(", ", plan.newcomers()) + ".");
+            lines.add("New holders: " + String.join(", ", plan.newcomers()) + ".");
         }
         if (!plan.absent().isEmpty()) {
             lines.add(
-                    "Not reachable: " + String.join(", ", plan.absent())
-                            + ". A holder that returns gets its new share by itself. The old shares still fit until every holder is back or removed.");
+                    "Unreachable: " + String.join(", ", plan.absent())
+                            + ". A holder gets its new share automatically when it returns. The old shares"
+                            + " remain valid until every holder is back or removed.");
         } else if (plan.missing() == 0 && !plan.settled()) {
             lines.add(
                     "Not every holder has deleted its old share yet. `raftkms cluster status` warns until they have.");
@@ -72,25 +73,28 @@ public final class SharesCommand extends CommandGroup {
     }
 
     private static String awaitedConsents(List<String> given, int missing) {
-        return "allowed on " + String.join(", ", given) + "; run the same command on " + missing
+        return "approved on " + String.join(", ", given) + "; run the same command on " + missing
                 + " more of the holders within 15 minutes";
     }
 
     @Command(
             name = "refresh",
             description = {
-                "Give every member a new share of the same key. Run it on any member; all must be running.",
-                "Old shares do not fit the new ones, but as many old shares as the threshold are still the key: shred backups."
+                "Give every member a new share of the same key. Run this command on any member."
+                        + " All members must be running.",
+                "Old shares cannot be combined with new shares. However, enough old shares to meet"
+                        + " the threshold still reveal the key, so shred their backups."
             },
             exitCodeList = {
                 ExitHelp.OK + "every member has its new share, and has deleted the old one",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.KEY + "not refreshed; the old shares still sign",
+                ExitHelp.KEY + "the shares were not refreshed; the old shares still sign",
                 ExitHelp.NOT_RUNNING
             })
     static final class RefreshCommand extends MemberCommand<SharesReport> {
-        @Option(names = "--chain-id", paramLabel = "ID", description = "Only the keys of this chain; default: all.")
+        @Option(names = "--chain-id", paramLabel = "ID", description =
+                "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         RefreshCommand(Environment environment) {
@@ -114,22 +118,26 @@ public final class SharesCommand extends CommandGroup {
     @Command(
             name = "repair",
             description = {
-                "Give a member without a fitting share a new one, without the key.",
-                "Run it on as many other members as the threshold, within 15 minutes. Each one allows it for itself, and the"
-                        + " last one makes the share. Never run it for a member that an intruder may control: replace that one."
+                "Create a new key share for a member whose share is missing or outdated. The whole"
+                        + " key is not needed.",
+                "Run this command on as many other members as the threshold requires, within 15"
+                        + " minutes. Each run records that member's approval, and the last run creates the"
+                        + " share. Never repair the share of a member that may be compromised: replace that"
+                        + " member."
             },
             exitCodeList = {
-                ExitHelp.OK + "allowed here, or the member has its share",
+                ExitHelp.OK + "this member approved the repair, or the repair is complete",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.KEY + "no share was made",
+                ExitHelp.KEY + "no share was created",
                 ExitHelp.NOT_RUNNING
             })
     static final class RepairCommand extends MemberCommand<SharesReport> {
         @Parameters(paramLabel = "NAME", description = "The running member that gets a share.")
         private String name;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description = "Only the keys of this chain; default: all.")
+        @Option(names = "--chain-id", paramLabel = "ID", description =
+                "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         RepairCommand(Environment environment) {
@@ -150,9 +158,9 @@ public final class SharesCommand extends CommandGroup {
                 if (!repaired.done()) {
                     out.println(awaitedConsents(repaired.helpers(), repaired.missing()));
                 } else if (helpers.isEmpty()) {
-                    out.println(name + " has share " + repaired.index() + " already, and it fits");
+                    out.println(name + " already has share " + repaired.index() + ", which is valid");
                 } else {
-                    out.println(name + " has share " + repaired.index() + " now, from " + helpers);
+                    out.println(name + " now has share " + repaired.index() + ", created by " + helpers);
                 }
             }
             printPlans(report, out);
@@ -162,14 +170,16 @@ public final class SharesCommand extends CommandGroup {
     @Command(
             name = "reshare",
             description = {
-                "Change the threshold, or the members that hold shares, without the key.",
-                "Run the same command on as many present holders as the present threshold, within 15 minutes. Each one consents for itself, and the last one makes the shares. All new holders must be running."
+                "Change the threshold, or the members that hold key shares. The whole key is not" + " needed.",
+                "Run the same command on as many current holders as the current threshold"
+                        + " requires, within 15 minutes. Each run records that member's approval, and the"
+                        + " last run creates the shares. All new holders must be running."
             },
             exitCodeList = {
-                ExitHelp.OK + "consent is given here, or the holders have their new shares",
+                ExitHelp.OK + "this member approved the change, or the holders have their new shares",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.KEY + "not finished; the cluster still signs",
+                ExitHelp.KEY + "the change is not complete; the cluster still signs",
                 ExitHelp.NOT_RUNNING
             })
     static final class ReshareCommand extends MemberCommand<SharesReport> {
@@ -177,7 +187,7 @@ public final class SharesCommand extends CommandGroup {
                 names = "--threshold",
                 paramLabel = "T",
                 required = true,
-                description = "How many of the new shares sign together.")
+                description = "Require this many of the new shares for a signature.")
         private int threshold;
 
         @Option(
@@ -185,15 +195,17 @@ public final class SharesCommand extends CommandGroup {
                 paramLabel = "NAME",
                 split = ",",
                 required = true,
-                description = "All members that get a new share.")
+                description = "Give new shares to exactly these members.")
         private List<String> holders;
 
         @Option(
                 names = "--allow-no-spare",
-                description = "Accept only as many holders as the threshold. One lost share then loses the key.")
+                description = "Allow the number of holders to equal the threshold. If one share is then lost,"
+                        + " the key is lost.")
         private boolean allowNoSpare;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description = "Only the keys of this chain; default: all.")
+        @Option(names = "--chain-id", paramLabel = "ID", description =
+                "Select only the keys of this chain. Default: all keys.")
         private String chainId;
 
         ReshareCommand(Environment environment) {
@@ -215,9 +227,9 @@ public final class SharesCommand extends CommandGroup {
                 if (plan.missing() > 0) {
                     out.println(awaitedConsents(plan.dealers(), plan.missing()));
                 } else if (plan.dealers().isEmpty()) {
-                    out.println("has this threshold and these holders already");
+                    out.println("already has this threshold and these holders");
                 } else {
-                    out.println("has shares of generation " + plan.generation() + " now, from "
+                    out.println("now has shares of generation " + plan.generation() + ", created by "
                             + String.join(", ", plan.dealers()));
                 }
             }
@@ -239,15 +251,18 @@ public final class SharesCommand extends CommandGroup {
     @Command(
             name = "accept-lowering",
             description = {
-                "Let this member sign again above a mark that you have lowered with `state lower`. Run it on every member.",
-                "Give the same position as there: a member does not take the leader's word for it. Never run it for a lowering that you did not make."
+                "Let this member sign again above a mark that you have lowered with `state lower`."
+                        + " Run this command on every member.",
+                "Give the same position as you gave to `state lower`, because a member does not"
+                        + " trust the leader to report it. Never run this command unless you lowered the"
+                        + " mark yourself."
             },
             exitCodeList = {
-                ExitHelp.OK + "accepted on this member",
+                ExitHelp.OK + "this member accepted the lowered mark",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the record of shares cannot be written",
-                ExitHelp.KEY + "the member knows of no lowering to that position",
+                ExitHelp.KEY + "the member has no record that the mark was lowered to that position",
                 ExitHelp.NOT_RUNNING
             })
     static final class AcceptLoweringCommand extends MemberCommand<SharesReport> {
@@ -255,7 +270,7 @@ public final class SharesCommand extends CommandGroup {
                 names = "--chain-id",
                 paramLabel = "ID",
                 required = true,
-                description = "The chain whose mark was lowered.")
+                description = "Select the chain whose mark was lowered.")
         private String chainId;
 
         @Mixin

@@ -43,18 +43,21 @@ public final class ConfigCommand extends CommandGroup {
             name = "check",
             description = {
                 "Check a raftkms.toml, tmkms.toml or relay.toml.",
-                "Shows all errors at once, each with line, column and a suggestion. Then checks the key and TLS files that"
-                        + " it names, as a start does: missing, unreadable, open to others, damaged. For a relay, it prints the command that admits its key.",
-                "Warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
-                "For a noise:// address it shows this member's peer id, and the line that the node needs."
+                "The command shows all errors, each with its line, column and a suggestion. It"
+                        + " then checks whether the configured key and TLS files are missing, unreadable,"
+                        + " accessible to other users, or damaged. For a relay, it prints the command that"
+                        + " admits the relay's key.",
+                "It warns about placeholders such as VALIDATOR_IP, and about a path that begins with ~.",
+                "For a noise:// address, it shows this member's peer id, and the line for the"
+                        + " node's config.toml."
             },
             exitCodeList = {
                 ExitHelp.OK + "the file can be used",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.CONFIGURATION + "the file has errors",
-                ExitHelp.FILE + "the file, or a key file that it names, is missing or unreadable",
-                ExitHelp.KEY + "a key file that it names cannot be used",
-                ExitHelp.TLS + "TLS material that it names cannot be used",
+                ExitHelp.FILE + "the file, or a configured key file, is missing or unreadable",
+                ExitHelp.KEY + "a configured key file cannot be used",
+                ExitHelp.TLS + "a configured TLS file cannot be used",
                 ExitHelp.STATE + "the home has no identity yet: run raftkms init"
             })
     static final class ConfigCheckCommand extends BaseCommand {
@@ -132,7 +135,7 @@ public final class ConfigCommand extends CommandGroup {
             }
             RelayFiles found = RelayFiles.check(relay.configuration(), environment.clock());
             Optional<String> admission = found.tls()
-                    .map(tls -> "to admit its key for the chains that the cluster defines, run once on a member: "
+                    .map(tls -> "to admit the relay's key for chains defined in the cluster, run once on a member: "
                             + tls.identity().admittingCommand());
             Result checked = new Result(
                     file.toString(),
@@ -200,10 +203,10 @@ public final class ConfigCommand extends CommandGroup {
     @Command(
             name = "show",
             description = {
-                "Show the settings that a start would take, as TOML: every key with its value, and behind it the line of"
-                        + " the file that sets it, or `default`.",
-                "The text is itself a valid configuration for the same home. It holds no secret: keys are named by their"
-                        + " paths."
+                "Show the effective configuration as TOML. Each setting is followed by the line of"
+                        + " the file that sets it, or by `default`.",
+                "The output is a valid configuration for the same home. It contains the paths of"
+                        + " keys, but no secrets."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",

@@ -130,7 +130,7 @@ public final class ConfiguredFiles {
             wholeKeys.put(seed.publicKey(), file.name());
             if (seed.publicKey().type() == KeyType.BLS12_381) {
                 Bls12381.slownessWarning()
-                        .ifPresent(text -> warnings.add(new Warning(text, "see \"BLS keys\" in docs/performance.md")));
+                        .ifPresent(text -> warnings.add(new Warning(text, "see docs/reference/performance.md#bls-keys")));
             }
         } catch (KeyFaultException e) {
             if (e.fault() == MessageCode.KEY_MISSING) {
@@ -159,9 +159,10 @@ public final class ConfiguredFiles {
                         e.fault(),
                         "this member's share of the key of " + chainsOf(share.chainIds()) + ", " + share.path()
                                 + ", does not exist",
-                        "raftkms softsign import SHARE " + Text.shellWord(share.path())
-                                + ", with this member's own share or shard of Horcrux. If that is lost: raftkms softsign"
-                                + " empty-share, then raftkms cluster shares repair"));
+                        "run raftkms softsign import SHARE " + Text.shellWord(share.path())
+                                + ", where SHARE is this member's own share file or Horcrux shard. If that"
+                                + " file is lost, run raftkms softsign empty-share, then raftkms cluster"
+                                + " shares repair"));
             } else if (e.fault() == MessageCode.KEY_PASSPHRASE_MISSING
                     && share.passphraseFile().isEmpty()) {
                 warnLocked(share.path(), "threshold");
@@ -196,9 +197,10 @@ public final class ConfiguredFiles {
                     .map(cluster -> cluster.self().id().name())
                     .orElse("NAME");
             warnings.add(new Warning(
-                    settings.path() + " has no share yet, so this member cannot help to sign",
-                    "on as many other members as the threshold: raftkms cluster shares repair " + self
-                            + ". If this host has a shard of Horcrux: raftkms softsign import SHARD "
+                    settings.path() + " has no share yet, so this member cannot take part in signing",
+                    "on as many other members as the threshold requires, run: raftkms cluster" + " shares repair "
+                            + self
+                            + ". If this host has a Horcrux shard, run instead: raftkms softsign import SHARD "
                             + Text.shellWord(settings.path())));
         }
     }
@@ -209,9 +211,10 @@ public final class ConfiguredFiles {
                 faults.add(
                         Failure.of(
                                 MessageCode.CONFIGURATION_CONFLICT,
-                                name + " is the whole key " + ConsensusAddress.of(key)
-                                        + ", of which this member also has a share",
-                                "name all chains of the key under [[providers.threshold]], and remove the other table and its key"));
+                                name + " contains the whole key " + ConsensusAddress.of(key)
+                                        + ", but this member also has a share of that key",
+                                "list all chains of the key under [[providers.threshold]], and"
+                                        + " remove the other table and its key"));
             }
         });
     }
@@ -219,20 +222,21 @@ public final class ConfiguredFiles {
     private void warn(StrayKeyFile stray) {
         warnings.add(new Warning(
                 stray.warning(),
-                "once the cluster signs on every chain of that key, and any backup that you want is offline: shred -u "
-                        + Text.shellWord(stray.file())));
+                "wait until the cluster signs on every chain of that key, and store a backup"
+                        + " offline if you want one. Then run: shred -u " + Text.shellWord(stray.file())));
     }
 
     /** There is no passphrase_file, and no systemd credential that this process sees. */
     private void warnLocked(Path file, String provider) {
         locked = true;
         warnings.add(new Warning(
-                file
-                        + " is encrypted, and no passphrase was found: there is no passphrase_file, and no systemd credential "
-                        + file.getFileName() + ".pass here. A start asks for it on a terminal; a service ends with "
-                        + MessageCode.KEY_PASSPHRASE_MISSING,
-                "set passphrase_file in [[providers." + provider + "]], or give the service the credential; only the"
-                        + " service can see that it has it"));
+                file + " is encrypted, and no passphrase was found: there is no passphrase_file, and no"
+                        + " systemd credential " + file.getFileName()
+                        + ".pass here. On a terminal, `raftkms start` asks for the passphrase. A service"
+                        + " exits with " + MessageCode.KEY_PASSPHRASE_MISSING,
+                "set passphrase_file in [[providers." + provider
+                        + "]], or give the service the credential. This check cannot see the credentials of"
+                        + " the service"));
     }
 
     /** Lets a key in a device sign a meaningless text: a device that has a key need not let this member use it. */
@@ -243,7 +247,7 @@ public final class ConfiguredFiles {
             VerifiedKey.Report report = health.selfTest(DEVICE_LIMIT).join();
             if (report.condition() != KeyCondition.USABLE) {
                 faults.add(Failure.of(
-                        MessageCode.KEY_UNUSABLE, "key " + settings.name() + " does not sign: " + report.cause()));
+                        MessageCode.KEY_UNUSABLE, "key " + settings.name() + " cannot sign: " + report.cause()));
             }
         } catch (KeyFaultException e) {
             faults.add(e.failure());
@@ -290,11 +294,11 @@ public final class ConfiguredFiles {
                         MessageCode.IDENTITY_MISSING,
                         configuration.dataDirectory() + " is missing or empty, but a key was enrolled here before ("
                                 + SignedHeights.FILE + ")",
-                        "if data/ is on a volume that is not mounted, mount it; else docs/disaster-recovery.md, \"A single"
-                                + " member lost its data\"")
+                        "if data/ is on a volume that is not mounted, mount it. Otherwise follow"
+                                + " docs/operate/recovery/single-member.md")
                 : Failure.of(
                         MessageCode.IDENTITY_MISSING,
-                        configuration.home() + " has no identity yet, like every tmkms home: run " + init
+                        configuration.home() + " has no identity yet, which is normal for a tmkms home: run " + init
                                 + ", which keeps the existing files",
                         init);
     }
@@ -306,7 +310,7 @@ public final class ConfiguredFiles {
                 .toList();
         if (!missing.isEmpty()) {
             missing.forEach(file ->
-                    faults.add(Failure.of(MessageCode.TLS_MISSING, "the file of [tls], " + file + ", does not exist")));
+                    faults.add(Failure.of(MessageCode.TLS_MISSING, file + ", which is set in [tls], does not exist")));
             return;
         }
         try {

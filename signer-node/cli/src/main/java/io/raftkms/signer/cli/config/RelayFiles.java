@@ -85,7 +85,8 @@ public record RelayFiles(
                 faults.add(RelayProcess.lacksChain(identity, chain, configuration));
             } else {
                 warnings.add(
-                        "with the chains that the relay knew last, " + chain + " is not served: " + why.sentence());
+                        "according to the relay's last known chain definitions, " + chain + " is not served: "
+                                + why.sentence());
             }
         });
         IdentityKeyFile identityKeys = new IdentityKeyFile(new SecretFile(ProcessGroups.ofThisProcess()));

@@ -39,8 +39,9 @@ public final class ConfigurationOption {
             paramLabel = "FILE",
             preprocessor = SameFileAgain.class,
             description =
-                    "The member's configuration. Default: RAFTKMS_CONFIG_FILE or TMKMS_CONFIG_FILE, then raftkms.toml"
-                            + " or tmkms.toml in the current directory, then in /var/lib/raftkms.")
+                    "Use this member configuration file. Default: RAFTKMS_CONFIG_FILE or"
+                            + " TMKMS_CONFIG_FILE, then raftkms.toml or tmkms.toml in the current directory,"
+                            + " then in /var/lib/raftkms.")
     private Path given;
 
     ConfigurationOption(Environment environment) {
@@ -124,7 +125,8 @@ public final class ConfigurationOption {
                     .map(environment::path)
                     .orElseThrow(() -> new CommandException(
                             MessageCode.CONFIGURATION_MISSING,
-                            "no " + String.join(" or ", ConfigurationLocation.NAMES) + " in " + environment.directory()
+                            "found no " + String.join(" or ", ConfigurationLocation.NAMES) + " in "
+                                    + environment.directory()
                                     + environment
                                             .packagedHome()
                                             .map(home -> " or in " + home)
@@ -134,7 +136,7 @@ public final class ConfigurationOption {
         } catch (InvalidPathException e) {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
-                    String.join(" or ", ConfigurationLocation.VARIABLES) + " holds no path of this system: "
+                    String.join(" or ", ConfigurationLocation.VARIABLES) + " does not contain a valid path: "
                             + e.getMessage(),
                     e);
         }
@@ -146,8 +148,9 @@ public final class ConfigurationOption {
         if (Files.isDirectory(home) && !file.map(Files::isReadable).orElseGet(() -> Files.isExecutable(home))) {
             throw new CommandException(
                     MessageCode.CONFIGURATION_UNREADABLE,
-                    "this user may not read the member's configuration in " + home,
-                    "Run the command as the member's user, with `sudo -u raftkms` before it, or name another file with -c.");
+                    "this user has no permission to read the member's configuration in " + home,
+                    "Run the command as the member's user (`sudo -u raftkms`), or specify a"
+                            + " different file with -c.");
         }
         return file;
     }

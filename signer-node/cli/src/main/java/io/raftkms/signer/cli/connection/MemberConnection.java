@@ -85,8 +85,8 @@ public final class MemberConnection implements AutoCloseable {
             throw new CommandException(
                     first.code(),
                     first.detail(),
-                    "the member's process may hang: ask another member, and restart this one if that says that it does"
-                            + " not answer");
+                    "the member's process may be stuck. Check the status on another member, and"
+                            + " restart this member if it is shown as not answering.");
         }
     }
 
@@ -118,7 +118,7 @@ public final class MemberConnection implements AutoCloseable {
                     first.code(),
                     first.detail(),
                     "start the member: " + StartLine.of(configuration.file())
-                            + ". If it is running, run the command as a user who may open the socket.");
+                            + ". If it is running, run the command as a user who has access to the socket.");
         }
     }
 
@@ -213,8 +213,8 @@ public final class MemberConnection implements AutoCloseable {
                 .orElseGet(() -> configuration.file().getFileName().toString());
         return new CommandException(
                 MessageCode.NOT_THE_LEADER,
-                "member " + leader + " is the leader; this is " + configuration.file(),
-                "on " + leader + ": " + lineFor.apply(file));
+                "member " + leader + " is the leader, but the command was run with " + configuration.file(),
+                "run on " + leader + ": " + lineFor.apply(file));
     }
 
     /** The configuration file of another member, if its home is where {@code cluster init} put it: next to this one. */

@@ -70,8 +70,8 @@ public final class TmkmsStateFiles {
                             MessageCode.IMPORT_REFUSED,
                             file + ", but " + other + ", which is where tmkms keeps the state of " + chainId
                                     + " according to this configuration",
-                            "import the file that the old signer wrote last. If you are not certain which one that is: "
-                                    + FirstMarks.WITHOUT_STATE_FILE);
+                            "import the file that the old signer wrote last. If you are not"
+                                    + " certain which file that is, run: " + FirstMarks.WITHOUT_STATE_FILE);
                 });
     }
 
@@ -102,7 +102,7 @@ public final class TmkmsStateFiles {
         }
         if (!FirstMarks.of(read.configuration().home()).acceptsStateFilesOf(state.chainId())) {
             return Optional.of("the state of " + state.chainId() + " in " + state.file()
-                    + " is older than what was signed since: never import it. "
+                    + " is outdated, because the key has signed since then. Never import it. "
                     + (state.named() ? "Remove state_file from [[chain]]" : "Delete the file"));
         }
         String begin = state.named()
@@ -136,14 +136,15 @@ public final class TmkmsStateFiles {
                         + state.possiblePaths(read.configuration().home(), current).stream()
                                 .map(Path::toString)
                                 .collect(Collectors.joining(" and no "))
-                        + ".\n" + takeOver + ", with that file as " + TO_BE_FOUND + ",";
+                        + ".\n" + takeOver + ", with that file in place of " + TO_BE_FOUND + ",";
             case 1 ->
-                "; there is" + files + "\n" + startedIn + ": if the validator has signed more than this file says, the"
-                        + " file is an old copy; use the one in that directory.\n" + takeOver;
+                "; found this state file:" + files + "\n" + startedIn
+                        + ". If the validator has signed above the position in this file, the file is an old"
+                        + " copy: use the file in that directory.\n" + takeOver;
             default ->
-                "; there are" + files + "\n" + startedIn
-                        + ". Use only the file that it wrote last: with an older one, the key can sign twice.\n"
-                        + takeOver + ", with the right one as " + TO_BE_FOUND + ",";
+                "; found these state files:" + files + "\n" + startedIn
+                        + ". Use only the file that tmkms wrote last: with an older file, the key can"
+                        + " double-sign.\n" + takeOver + ", with the correct file in place of " + TO_BE_FOUND + ",";
         };
     }
 

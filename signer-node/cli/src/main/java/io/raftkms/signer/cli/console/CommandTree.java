@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 public final class CommandTree {
     private final List<Class<?>> all;
 
-    /** @param all the commands below {@code raftkms}, in the order of the help text */
+    /** @param all the commands below {@code raftkms} */
     public CommandTree(List<Class<?>> all) {
         this.all = List.copyOf(all);
     }
@@ -60,7 +60,8 @@ public final class CommandTree {
 
     private static int notWritten(CommandLine commandLine) {
         CommandException failure =
-                new CommandException(MessageCode.OUTPUT_NOT_WRITTEN, "standard output did not take all of the result");
+                new CommandException(MessageCode.OUTPUT_NOT_WRITTEN,
+                        "the result could not be written completely to standard output");
         return FailureText.print(failure, commandLine.getErr(), false).code();
     }
 

@@ -30,13 +30,14 @@ public final class ExitHelp {
     public static final String NO_LEADER = "NO_LEADER:";
 
     // Lines that many commands share.
-    public static final String WRONG_USAGE = USAGE + "wrong options or arguments";
+    public static final String WRONG_USAGE = USAGE + "invalid options or arguments";
     public static final String BAD_CONFIGURATION = CONFIGURATION + "the configuration has errors";
     public static final String BAD_CONFIGURATION_OR_CHAIN =
-            CONFIGURATION + "the configuration has errors, or lacks this chain";
+            CONFIGURATION + "the configuration has errors, or does not contain this chain";
     public static final String NOT_RUNNING = WRONG_PLACE + "the member is not running";
     public static final String NOT_RUNNING_OR_OLD_LEADER =
-            WRONG_PLACE + "the member is not running, or the leader runs an older version: run it on the leader's host";
+            WRONG_PLACE + "the member is not running, or the leader runs an older version (run the command on"
+                    + " the leader's host)";
     public static final String NO_LEADER_IN_TIME = NO_LEADER + "no leader within 10 s, or the outcome is unknown";
 
     private ExitHelp() {}

@@ -29,8 +29,8 @@ public final class FailureText {
             printOne(failures.get(0), err);
         } else {
             printAll(failures.subList(0, Math.min(failures.size(), MOST_SHOWN)), err);
-            String rest = failures.size() > MOST_SHOWN ? ", the first " + MOST_SHOWN + " of them here" : "";
-            err.println(failures.size() + " errors" + rest + "; docs/messages.md explains the codes.");
+            String rest = failures.size() > MOST_SHOWN ? ", of which the first " + MOST_SHOWN + " are shown" : "";
+            err.println(failures.size() + " errors" + rest + "; docs/reference/messages.md explains the codes.");
         }
         if (verbose) {
             failure.printStackTrace(err);

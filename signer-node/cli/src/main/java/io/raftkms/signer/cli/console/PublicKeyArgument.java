@@ -19,8 +19,8 @@ public final class PublicKeyArgument {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(
                     command.commandLine(),
-                    "--public-key is a public key in hexadecimal or base64, as raftkms softsign show prints it, or the JSON"
-                            + " that the node prints: " + e.getMessage());
+                    "--public-key must be hexadecimal or base64, as printed by `raftkms softsign"
+                            + " show`, or JSON, as printed by the node: " + e.getMessage());
         }
     }
 

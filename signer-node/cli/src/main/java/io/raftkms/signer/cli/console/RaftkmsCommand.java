@@ -30,7 +30,7 @@ public final class RaftkmsCommand implements Runnable {
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Log more; show the stack trace of a failure.")
+            description = "Log more details, and show the stack trace of a failure.")
     private boolean verbose;
 
     public boolean verbose() {

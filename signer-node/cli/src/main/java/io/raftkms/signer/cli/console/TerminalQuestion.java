@@ -17,8 +17,9 @@ public record TerminalQuestion(MessageCode unconfirmed, String option) {
         if (console == null) {
             throw new CommandException(
                     unconfirmed,
-                    "there is no terminal to ask on" + (option == null ? "" : ", and " + option + " was not given")
-                            + "; a command asks only if neither its input nor its output is redirected");
+                    "cannot ask for confirmation: there is no terminal"
+                            + (option == null ? "" : ", and " + option + " was not given")
+                            + ". A command can ask only if its input and output are not redirected");
         }
         return console;
     }

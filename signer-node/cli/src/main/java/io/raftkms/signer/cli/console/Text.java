@@ -49,7 +49,7 @@ public final class Text {
     /** Why a file could not be used, with its path: some of Java's own messages are only the path. */
     public static String reason(IOException failure) {
         if (failure instanceof AccessDeniedException) {
-            return "no permission for " + failure.getMessage();
+            return "permission denied: " + failure.getMessage();
         }
         if (failure instanceof NoSuchFileException) {
             return failure.getMessage() + " does not exist";

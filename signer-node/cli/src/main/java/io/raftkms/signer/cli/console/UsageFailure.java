@@ -58,7 +58,7 @@ final class UsageFailure {
     void print(PrintWriter err) {
         err.println(MessageCode.USAGE.code() + " " + message());
         unmatched.flatMap(this::meant).ifPresent(meant -> err.println("  Did you mean " + meant + "?"));
-        err.println("  To do: " + name(command) + " --help shows what the command takes.");
+        err.println("  run `" + name(command) + " --help` to see the usage.");
         err.flush();
     }
 
@@ -71,7 +71,7 @@ final class UsageFailure {
         String argument = unmatched.get();
         Optional<String> pasted = PastedCharacter.in(argument);
         if (pasted.isPresent()) {
-            return name(command) + " does not take " + argument + ": it has " + pasted.get();
+            return name(command) + " does not take " + argument + ": it contains " + pasted.get();
         }
         if (argument.startsWith("-")) {
             return name(command) + " has no option " + optionName(argument);

@@ -65,7 +65,8 @@ public final class AuthorityDirectory {
             }
         }
         throw new UnusableMaterialException(
-                directory.resolve(KEY) + " is the key of no certificate in " + file + ": another directory?");
+                directory.resolve(KEY) + " does not match any certificate in " + file
+                        + "; check that both files belong to the same CA");
     }
 
     public CertificateAuthority authority() {
@@ -141,9 +142,8 @@ public final class AuthorityDirectory {
             certificate.checkValidity(Date.from(clock.instant()));
         } catch (GeneralSecurityException e) {
             throw new UnusableMaterialException(
-                    "the certificate in " + file + " is valid from "
-                            + certificate.getNotBefore().toInstant() + " until "
-                            + certificate.getNotAfter().toInstant() + " only",
+                    "the certificate in " + file + " is valid only from " + certificate.getNotBefore().toInstant()
+                            + " until " + certificate.getNotAfter().toInstant(),
                     e);
         }
     }
@@ -151,7 +151,7 @@ public final class AuthorityDirectory {
     private static String clusterId(Path file, X509Certificate certificate) throws UnusableMaterialException {
         RDN[] names = new X500Name(certificate.getSubjectX500Principal().getName()).getRDNs(BCStyle.O);
         if (names.length != 1) {
-            throw new UnusableMaterialException("the certificate in " + file + " names no cluster");
+            throw new UnusableMaterialException("the certificate in " + file + " does not name a cluster");
         }
         return IETFUtils.valueToString(names[0].getFirst().getValue());
     }
@@ -160,7 +160,7 @@ public final class AuthorityDirectory {
     static <T> List<T> objects(Path file, Class<T> type) throws UnusableMaterialException {
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw new UnusableMaterialException(file + " has more than " + MAX_BYTES + " bytes");
+                throw new UnusableMaterialException(file + " is larger than " + MAX_BYTES + " bytes");
             }
             String text = Files.readString(file, StandardCharsets.US_ASCII);
             List<T> found = new ArrayList<>();

@@ -95,7 +95,7 @@ public final class CertificateAuthority {
         try {
             return new CertificateAuthority(clusterId, clock, random, validity);
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java runtime cannot make an ECDSA P-256 certificate", e);
+            throw new IllegalStateException("this Java runtime cannot create an ECDSA P-256 certificate", e);
         }
     }
 
@@ -175,7 +175,7 @@ public final class CertificateAuthority {
                     .getCertificate(builder.build(CertificateSignatures.contentSigner(pair.getPrivate(), random)));
             return new Credential(certificate, pair.getPrivate());
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java runtime cannot make an ECDSA P-256 certificate", e);
+            throw new IllegalStateException("this Java runtime cannot create an ECDSA P-256 certificate", e);
         }
     }
 

@@ -57,7 +57,8 @@ public final class CertificateRenewal {
         if (!Files.exists(pendingKey())) {
             throw new MemberFaultException(
                     MessageCode.TLS_MISSING,
-                    pendingKey() + " is not there: no request is pending, or its certificate is installed already.",
+                    pendingKey()
+                            + " does not exist: no request is pending, or its certificate is already installed.",
                     null);
         }
         MemberTls.requireUsable(settings, new MemberSettings.Tls(files.ca(), certificate, pendingKey()), host(), clock);

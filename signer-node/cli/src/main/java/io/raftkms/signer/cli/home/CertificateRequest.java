@@ -62,7 +62,7 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
             }
             return new Pending(pair, text.toString());
         } catch (GeneralSecurityException | IOException e) {
-            throw new IllegalStateException("this Java runtime cannot make an ECDSA P-256 request", e);
+            throw new IllegalStateException("this Java runtime cannot create an ECDSA P-256 request", e);
         }
     }
 
@@ -96,7 +96,7 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
             throws UnusableMaterialException {
         RDN[] names = subject.getRDNs(type);
         if (names.length != 1) {
-            throw new UnusableMaterialException(file + " names no member of a cluster: " + subject);
+            throw new UnusableMaterialException(file + " does not name a member of a cluster: " + subject);
         }
         return IETFUtils.valueToString(names[0].getFirst().getValue());
     }
@@ -106,7 +106,7 @@ public record CertificateRequest(MemberId member, String clusterId, String host,
                 .map(CertificateRequest::alternativeNames)
                 .filter(names -> names.length == 1)
                 .flatMap(names -> text(names[0]))
-                .orElseThrow(() -> new UnusableMaterialException(file + " names not exactly one host"));
+                .orElseThrow(() -> new UnusableMaterialException(file + " must name exactly one host"));
     }
 
     private static GeneralName[] alternativeNames(Extensions extensions) {

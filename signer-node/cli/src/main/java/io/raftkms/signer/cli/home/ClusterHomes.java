@@ -198,7 +198,7 @@ public final class ClusterHomes {
         return NewConfiguration.basedOn(
                 like,
                 template,
-                "of a cluster that was one member before",
+                "created by `raftkms cluster grow`",
                 plan.clusterId(),
                 plan.members().stream().map(member -> member.settings(false)).toList(),
                 plan.sites(),

@@ -17,7 +17,7 @@ public record Credential(X509Certificate certificate, PrivateKey key) {
         try {
             return new String(pem("CERTIFICATE", certificate.getEncoded()), StandardCharsets.US_ASCII);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a certificate of our own has no encoding", e);
+            throw new IllegalStateException("cannot encode a certificate that raftkms created", e);
         }
     }
 

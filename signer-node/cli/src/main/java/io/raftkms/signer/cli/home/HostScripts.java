@@ -12,7 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /**
- * The scripts that bring a new cluster to its hosts over SSH and upgrade it there (docs/hosts.md). They are the same for
+ * The scripts that install and upgrade a cluster over SSH (docs/operate/deploy/all-hosts.md). They are the same for
  * every cluster, and read all that differs from {@code hosts.txt}. Their names have a dot, which no member's name has.
  */
 public final class HostScripts {
@@ -57,9 +57,9 @@ public final class HostScripts {
 
     private static byte[] hosts(ClusterPlan plan, String fingerprint) {
         StringBuilder text = new StringBuilder("""
-                # Where install.sh and upgrade.sh find the cluster. Edit it when members come and go.
+                # The hosts for install.sh and upgrade.sh. Edit this file when you add or remove a member.
                 #   member NAME HOST     HOST as you would give it to ssh: an address, user@address, or a name in ~/.ssh/config
-                #   relay HOST           a validator node's host; the option --relay adds this line
+                #   relay HOST           a validator node's host; the --relay option adds this line
                 """);
         text.append("cluster ").append(plan.clusterId()).append('\n');
         text.append("ca ").append(fingerprint).append('\n');

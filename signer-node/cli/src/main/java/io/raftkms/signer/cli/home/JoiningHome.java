@@ -80,7 +80,7 @@ public final class JoiningHome {
         joiner.site().ifPresent(site -> sites.put(joiner.id(), site));
         String template = Files.readString(like.file(), StandardCharsets.UTF_8);
         Derived made = NewConfiguration.basedOn(
-                like, template, "made to join a running cluster", cluster.id(), members, sites, true, joiner);
+                like, template, "created to join a running cluster", cluster.id(), members, sites, true, joiner);
         List<MissingShareFile> unwritten = new ArrayList<>();
         try (StagedDirectory staged = new StagedDirectory(directory, random)) {
             Path home = staged.path();
@@ -134,7 +134,7 @@ public final class JoiningHome {
             Path file = authority.resolveSibling(REVOKED);
             try {
                 if (Files.size(file) > MAX_REVOKED_BYTES) {
-                    throw new IOException(file + " has more than " + MAX_REVOKED_BYTES + " bytes");
+                    throw new IOException(file + " is larger than " + MAX_REVOKED_BYTES + " bytes");
                 }
                 lines.addAll(Files.readAllLines(file, StandardCharsets.UTF_8));
             } catch (NoSuchFileException none) {

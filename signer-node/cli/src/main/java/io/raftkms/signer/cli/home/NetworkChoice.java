@@ -18,8 +18,8 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
 
     /** The description of {@code --network}. */
     public static final String HELP =
-            "The fork of CometBFT that the chain's nodes run, as docs/networks.md names it. A new"
-                    + " chain gets it from its key or a known chain id.";
+            "Specify the CometBFT fork that the chain's nodes run; see docs/reference/networks.md."
+                    + " For a new chain, the fork is detected from the key or from a known chain id.";
 
     /**
      * @param name the value of {@code --network}; null if the option is left out
@@ -40,15 +40,16 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
         if (shown.isPresent()) {
             String title = shown.get().title();
             if (named.isPresent()) {
-                throw new IllegalArgumentException("the key is a key of " + title + ", and does not work with "
+                throw new IllegalArgumentException("the key is for " + title + ", and does not work with "
                         + NetworkSetting.line(named.get()));
             }
             String sign =
-                    key.flatMap(Network::ofKey).isPresent() ? "The key is a key of " : chainId + " is a chain of ";
-            notes.add(sign + title + ", so the chain has " + NetworkSetting.line(shown.get()) + ".");
+                    key.flatMap(Network::ofKey).isPresent() ? "The key is for " : chainId
+                            + " is a chain id of ";
+            notes.add(sign + title + ", so the chain is configured with " + NetworkSetting.line(shown.get()) + ".");
         }
         named.filter(Network::needsSetting)
-                .ifPresent(one -> notes.add("The chain has " + NetworkSetting.line(one) + "."));
+                .ifPresent(one -> notes.add("The chain is configured with " + NetworkSetting.line(one) + "."));
         Optional<Network> network = named.or(() -> shown);
         network.flatMap(Network::caveat).ifPresent(notes::add);
         return new NetworkChoice(network, List.copyOf(notes));
@@ -57,12 +58,12 @@ public record NetworkChoice(Optional<Network> network, List<String> notes) {
     /** A warning if the key or a known chain id speaks against the network that the operator has named. */
     public static Optional<String> doubt(Network named, String chainId, ConsensusPublicKey key) {
         if (!named.admits(key)) {
-            return Optional.of("The key is not a key of " + named.title() + ", so its votes are refused with "
+            return Optional.of("The key is not for " + named.title() + ", so its votes are refused with "
                     + NetworkSetting.line(named) + ".");
         }
         return Network.ofChainId(chainId)
                 .filter(known -> !known.equals(named))
-                .map(known -> chainId + " is the id of a chain of " + known.title() + ", which needs "
+                .map(known -> chainId + " is a chain id of " + known.title() + ", which needs "
                         + NetworkSetting.line(known) + ", not " + NetworkSetting.line(named) + ".");
     }
 }

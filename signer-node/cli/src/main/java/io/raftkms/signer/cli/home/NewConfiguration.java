@@ -56,7 +56,8 @@ public final class NewConfiguration {
         StringBuilder toml = new StringBuilder();
         appendCluster(toml, cluster.clusterId(), cluster.members(), self, cluster.allowEven());
         if (cluster.chainId() == null) {
-            return toml.append("# The cluster defines the chains: see docs/chains.md.\n")
+            return toml.append(
+                    "# Chains are defined in the cluster, not in this file. See docs/operate/chains/add.md.\n")
                     .toString();
         }
         if (self.id().isWitness()) {
@@ -65,7 +66,8 @@ public final class NewConfiguration {
         }
         appendChain(toml, new NewChain(cluster.chainId(), new KeyFormat.Hex(), cluster.network()));
         if (cluster.directLinks().size() > 1) {
-            toml.append("# The validator nodes below are one validator, with one key.\nshared_key = true\n");
+            toml.append("# The validator nodes below belong to one validator and use the same key.\nshared_key"
+                    + " = true\n");
         }
         for (String address : cluster.directLinks()) {
             appendValidator(toml, cluster.chainId(), address);
@@ -87,7 +89,8 @@ public final class NewConfiguration {
         for (int i = 0; i < chains.size(); i++) {
             NewChain chain = chains.get(i);
             appendChain(toml.append(i == 0 ? "" : "\n"), chain);
-            toml.append("\n# addr: priv_validator_laddr of the validator node, as reached from this machine.");
+            toml.append("\n# Set addr to the address at which this host reaches the validator node's"
+                    + " priv_validator_laddr.");
             appendValidator(toml, chain.id(), "tcp://127.0.0.1:" + (26658 + 100 * i));
             appendKey(toml, chain.id(), SoftsignFormat.BASE64);
         }
@@ -114,7 +117,8 @@ public final class NewConfiguration {
         toml.append("# raftkms, member ")
                 .append(self.id().name())
                 .append(
-                        ". docs/configuration.md explains every key; \"raftkms config check FILE\" finds mistakes.\n\n");
+                        ". See docs/reference/configuration.md for all settings. Check changes"
+                                + " with \"raftkms config check raftkms.toml\".\n\n");
         toml.append("[cluster]\n");
         append(toml, "id", clusterId);
         append(toml, "self", self.id().name());
@@ -272,7 +276,7 @@ public final class NewConfiguration {
             if (reading instanceof ConfigurationReading.Valid valid) {
                 return new Derived(text, valid.configuration());
             }
-            throw new IOException("the configuration made from it has errors: "
+            throw new IOException("the configuration created from it has errors: "
                     + ((ConfigurationReading.Invalid) reading).problems().get(0).text());
         }
 

@@ -36,8 +36,8 @@ public final class NoiseIdentities {
     public record Admission(String validator, String peerId, String line) {
         /** The same for people, in two lines. */
         public String text() {
-            return "Peer id " + peerId + " must be that of every member. The node at " + validator
-                    + " needs in its config.toml:" + System.lineSeparator() + "  " + line;
+            return "Every member must have peer id " + peerId + ". Add this line to the config.toml of the node at "
+                    + validator + ":" + System.lineSeparator() + "  " + line;
         }
     }
 

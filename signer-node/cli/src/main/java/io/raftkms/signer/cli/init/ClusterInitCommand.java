@@ -10,13 +10,13 @@ import picocli.CommandLine.Command;
 @Command(
         name = "init",
         description = {
-            "Create a new cluster: a complete home for each member, and the CA with its key.",
-            "Nothing is overwritten: the directory must be absent or empty."
+            "Create a new cluster: a home directory for each member, and a certificate authority (CA).",
+            "The output directory must be new or empty. Nothing is overwritten."
         },
         exitCodeList = {
-            ExitHelp.OK + "the directory is complete",
+            ExitHelp.OK + "the home directories and the CA were created",
             ExitHelp.WRONG_USAGE,
-            ExitHelp.CONFIGURATION + "an even number of members without --allow-even",
+            ExitHelp.CONFIGURATION + "the number of members is even, and --allow-even was not given",
             ExitHelp.FILE + "the directory is not empty or cannot be written, or the key file cannot be read",
             ExitHelp.KEY + "the key file is damaged or of an unsupported type"
         })

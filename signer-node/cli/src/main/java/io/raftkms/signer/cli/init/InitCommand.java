@@ -46,9 +46,10 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "init",
         description = {
-            "Create the home of a single member, as tmkms init does.",
-            "A home that has a tmkms.toml or raftkms.toml keeps it: identity, data directory and TLS material are added"
-                    + " beside it. Nothing is overwritten. For three or more members use \"raftkms cluster init\"."
+            "Create the home directory of a single member, like `tmkms init`.",
+            "If the directory already contains a tmkms.toml or raftkms.toml, the command keeps"
+                    + " that file and adds an identity, a data directory and TLS files. Nothing is"
+                    + " overwritten. For three or more members, use `raftkms cluster init`."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",
@@ -61,23 +62,25 @@ import picocli.CommandLine.Parameters;
 public final class InitCommand extends BaseCommand {
     private static final String MEMBER_NAME = "a";
     private static final String DATA_LOST =
-            "if data/ is on a volume that is not mounted, mount it and start the member. If"
-                    + " it is lost: docs/disaster-recovery.md, \"A single member lost its data\"";
+            "if data/ is on a volume that is not mounted, mount it and start the member. If the"
+                    + " data is lost, follow docs/operate/recovery/single-member.md";
 
     @Option(
             names = {"-n", "--networks"},
             split = ",",
             paramLabel = "NETWORKS",
-            description = "For a new home, comma separated: cosmoshub (default), irishub, sentinelhub, osmosis, core.")
+            description = "Configure a new home for these networks, separated by commas: cosmoshub (default),"
+                    + " irishub, sentinelhub, osmosis, core.")
     private List<String> networkNames = List.of();
 
-    @Option(names = "--chain-id", paramLabel = "ID", description = "For a new home: a chain that -n does not know.")
+    @Option(names = "--chain-id", paramLabel = "ID", description =
+            "Configure a new home for this chain, if -n does not list it.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
     private String network;
 
-    @Parameters(paramLabel = "HOME", description = "The home's directory.")
+    @Parameters(paramLabel = "HOME", description = "The home directory.")
     private Path given;
 
     @Mixin
@@ -115,7 +118,8 @@ public final class InitCommand extends BaseCommand {
                 ConfigurationLocation.inHome(home).map(file -> ConfigurationOption.read(environment, file));
         existing.ifPresent(InitCommand::requireNoCluster);
         existing.ifPresent(kept -> require(
-                chainId == null, "--chain-id and --network are for a new home; edit " + kept.file() + " instead"));
+                chainId == null, "--chain-id and --network apply only to a new home; edit " + kept.file()
+                        + " instead"));
         List.of(HomeLayout.CA, HomeLayout.CERTIFICATE, HomeLayout.CERTIFICATE_KEY)
                 .forEach(file -> requireNeverAMember(home.resolve(file)));
         byte[] suffix = new byte[4];
@@ -167,7 +171,7 @@ public final class InitCommand extends BaseCommand {
         }
         return networkNames.stream()
                 .map(name -> KnownNetwork.named(name)
-                        .orElseThrow(() -> usage("-n: no network " + name + "; there are "
+                        .orElseThrow(() -> usage("-n: unknown network " + name + "; the known networks are "
                                 + String.join(", ", KnownNetwork.names()) + Text.meant(name, KnownNetwork.names())
                                 + (Network.named(name).isPresent() ? "; for any other chain, give --chain-id" : ""))))
                 .distinct()
@@ -177,8 +181,8 @@ public final class InitCommand extends BaseCommand {
 
     private static void requireNoCluster(Configuration configuration) {
         configuration.cluster().ifPresent(cluster -> {
-            String detail = configuration.file() + " is that of member "
-                    + cluster.self().id().name() + " of cluster " + cluster.id() + ".";
+            String detail = configuration.file() + " belongs to member " + cluster.self().id().name()
+                    + " of cluster " + cluster.id() + ".";
             throw cluster.members().size() == 1
                     ? new CommandException(MessageCode.HOME_OF_A_MEMBER, detail, DATA_LOST)
                     : new CommandException(MessageCode.HOME_OF_A_MEMBER, detail);
@@ -190,8 +194,8 @@ public final class InitCommand extends BaseCommand {
         if (Files.exists(file)) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
-                    file
-                            + " already exists, but the identity that was made with it is gone: this member lost its data.",
+                    file + " already exists, but the identity that was created with it is missing: this"
+                            + " member lost its data.",
                     DATA_LOST);
         }
     }
@@ -242,7 +246,7 @@ public final class InitCommand extends BaseCommand {
         made.noise().forEach(admission -> out.println(admission.text()));
         out.println("Next:");
         if (newConfiguration) {
-            out.println("  edit " + file + ": addr of each [[validator]]");
+            out.println("  edit " + file + ": set addr in each [[validator]] table");
             out.println("  import the key: raftkms softsign import priv_validator_key.json "
                     + Text.shellWord(file.resolveSibling("secrets")) + "/CHAIN-ID-consensus.key");
         }
@@ -250,8 +254,10 @@ public final class InitCommand extends BaseCommand {
         out.println("  raftkms start -c " + Text.shellWord(file));
         out.println(
                 signed
-                        ? "  A member has signed in this home before. Never import an old state file; once the"
-                                + " member runs, raftkms cluster status names the command that enrols the key"
-                        : "  then enrol the key: raftkms state import or state init, see their --help");
+                        ? "  A member has signed in this home before. Never import an old state"
+                                + " file. Once the member is running, `raftkms cluster status` shows the"
+                                + " command that enrolls the key"
+                        : "  then enroll the key: see `raftkms state import --help` and `raftkms"
+                                + " state init --help`");
     }
 }

@@ -21,14 +21,15 @@ public record JoiningMember(MemberId id, MemberArgument address) {
         int equals = text.indexOf('=');
         if (equals < 0 || text.indexOf('#') < 0 || text.indexOf('#') > equals) {
             throw new IllegalArgumentException(
-                    "\"" + text + "\" is not " + FORM + ", as `cluster add --out` printed it");
+                    "\"" + text + "\" does not have the form " + FORM
+                            + "; use the value that `cluster add --out` printed");
         }
         MemberId id = MemberId.parse(text.substring(0, equals));
         MemberArgument address = MemberArgument.parse(id.name() + text.substring(equals));
         MemberPlans.requireReachable(address);
         MemberArgument.require(
                 id.isWitness() || !address.witness(),
-                id + " was not made as a witness: make a new home with ," + MemberArgument.WITNESS);
+                id + " was not created as a witness: create a new home with ," + MemberArgument.WITNESS);
         return new JoiningMember(id, address);
     }
 

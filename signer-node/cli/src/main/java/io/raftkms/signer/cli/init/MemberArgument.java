@@ -45,9 +45,10 @@ public record MemberArgument(
      */
     public static MemberArgument parse(String text) {
         int equals = text.indexOf('=');
-        require(equals > 0, "\"" + text + "\" is not " + FORM);
+        require(equals > 0, "\"" + text + "\" does not have the form " + FORM);
         String name = text.substring(0, equals);
-        require(name.matches("[a-z0-9-]{1,32}"), "\"" + name + "\" is not a member name: 1-32 of a-z, 0-9 and hyphen");
+        require(name.matches("[a-z0-9-]{1,32}"), "\"" + name
+                + "\" is not a member name: use 1-32 lower-case letters, digits and hyphens");
         require(!name.equals("ca"), "a member cannot be called ca: the CA's own directory has that name");
         List<String> parts = List.of(text.substring(equals + 1).split(",", -1));
         SocketAddressText address = address(parts.get(0));
@@ -65,15 +66,16 @@ public record MemberArgument(
                 site = Optional.of(part.substring(SITE.length()));
                 require(
                         site.get().matches(ClusterSettings.SITE_FORM),
-                        "\"" + site.get() + "\" is not a site: 1-32 of a-z, 0-9 and hyphen");
+                        "\"" + site.get() + "\" is not a site name: use 1-32 lower-case letters, digits and hyphens");
             } else if (part.equals(WITNESS)) {
                 witness = true;
             } else {
                 peerPort = port(part);
             }
         }
-        require(peerPort <= 65535, "the port after " + address.port() + " does not exist; give the peer port");
-        require(peerPort != address.port(), "Raft and peer port of " + name + " are both " + peerPort);
+        require(peerPort <= 65535, "there is no port after " + address.port()
+                + " to use as the peer port; give the peer port explicitly");
+        require(peerPort != address.port(), "the Raft port and the peer port of " + name + " are both " + peerPort);
         return new MemberArgument(name, address.host(), address.port(), peerPort, bind, httpPort, site, witness);
     }
 
@@ -91,17 +93,17 @@ public record MemberArgument(
     private static String host(String text) {
         require(
                 text.matches(HOST_FORM) && (!SocketAddressText.isLiteral(text) || IPAddress.isValid(text)),
-                "\"" + text + "\" is not a host name or address, in " + FORM);
+                "\"" + text + "\" is not a host name or address; expected " + FORM);
         return text;
     }
 
     private static int port(String text) {
         require(
                 text.matches("[0-9]{1,5}"),
-                "\"" + text + "\" is not a port, nor " + LISTEN + "BIND, nor " + HTTP + "PORT, nor " + SITE
-                        + "SITE, nor " + WITNESS);
+                "\"" + text + "\" is not a port, " + LISTEN + "BIND, " + HTTP + "PORT, " + SITE + "SITE or "
+                        + WITNESS);
         int port = Integer.parseInt(text);
-        require(port >= 1 && port <= 65535, port + " is not a port: 1 to 65535");
+        require(port >= 1 && port <= 65535, port + " is not a port: use 1 to 65535");
         return port;
     }
 

@@ -45,7 +45,8 @@ public final class MemberPlans {
      */
     public List<MemberPlan> plan(List<MemberArgument> members) {
         MemberArgument.require(
-                !members.stream().allMatch(MemberArgument::witness), "all members are witnesses, so nobody could sign");
+                !members.stream().allMatch(MemberArgument::witness),
+                        "all members are witnesses, so no member could sign");
         if (members.size() > 1) {
             members.forEach(MemberPlans::requireReachable);
         }
@@ -94,7 +95,7 @@ public final class MemberPlans {
     }
 
     private void takeNameAndPorts(MemberArgument member) {
-        take("the name " + member.name(), member, "give each member a name of its own");
+        take("the name " + member.name(), member, "give each member a unique name");
         takePort(member, member.raftPort());
         takePort(member, member.peerPort());
         member.httpPort().ifPresent(port -> takePort(member, port));
@@ -104,7 +105,7 @@ public final class MemberPlans {
         take(
                 port(port, member),
                 member,
-                "give each member on one machine ports of its own, as " + member.name() + "="
+                "members on the same host need different ports, for example " + member.name() + "="
                         + SocketAddressText.bracketed(member.host()) + ":" + freePair(member));
     }
 

@@ -51,7 +51,8 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--chain-id",
             paramLabel = "ID",
             description =
-                    "The chain to sign on. Leave it out of `cluster init` to add all chains later with `chain add`.")
+                    "Sign for this chain. With `cluster init`, you can omit this option and add"
+                            + " chains later with `chain add`.")
     private String chainId;
 
     @Option(names = "--network", paramLabel = "NAME", description = NetworkChoice.HELP)
@@ -62,29 +63,32 @@ public abstract class NewClusterCommand extends BaseCommand {
             required = true,
             paramLabel = MemberArgument.FORM,
             description =
-                    "A member, its advertised host, and its ports: RAFT is 26670, PEER is RAFT+1 unless given. BIND"
-                            + " is the address to bind to where it differs from HOST. SITE names its data center, for drills. A witness votes, but gets no key and no link.")
+                    "Define a member; repeat for each member. HOST is its advertised address. The"
+                            + " ports default to 26670 (RAFT) and RAFT+1 (PEER). BIND is the address to"
+                            + " listen on, if it differs from HOST. SITE names its data center, for drills."
+                            + " A witness takes part in Raft votes, but has no key and no link to a node.")
     private List<String> members;
 
     @Option(
             names = "--validator",
             paramLabel = "ADDRESS",
-            description = "A validator node's priv_validator_laddr, as the members reach it: " + ValidatorAddress.FORM
-                    + ". If repeated, the nodes belong to one validator with one key.")
+            description = "Connect to the validator node's priv_validator_laddr at this address: "
+                    + ValidatorAddress.FORM + ". Repeat for several nodes of the same validator.")
     private List<String> validators = List.of();
 
     @Option(
             names = "--relay",
             paramLabel = "NAME",
-            description = "Also make the home of a relay of this name, for the validator node's host. Then only the"
-                    + " relay dials --validator, usually tcp://127.0.0.1:26658.")
+            description = "Also create the home of a relay with this name, to run on the validator node's host."
+                    + " Only the relay then dials --validator, which is usually tcp://127.0.0.1:26658.")
     private String relay;
 
     @Option(
             names = "--key",
             paramLabel = "FILE",
             description =
-                    "Key to import into every home but those of witnesses: priv_validator_key.json, or a softsign key file of tmkms.")
+                    "Import this key into the home of every member except witnesses. Use a"
+                            + " priv_validator_key.json or a tmkms softsign key file.")
     private Path key;
 
     @Mixin
@@ -100,21 +104,21 @@ public abstract class NewClusterCommand extends BaseCommand {
             names = "--out",
             required = true,
             paramLabel = "DIR",
-            description = "Output directory; must be new or empty.")
+            description = "Write to this directory, which must be new or empty.")
     private Path out;
 
     @Option(
             names = "--ca-days",
             paramLabel = "DAYS",
             defaultValue = "3650",
-            description = "Validity of the CA: ${DEFAULT-VALUE} days.")
+            description = "Issue the CA certificate for this many days. Default: ${DEFAULT-VALUE}.")
     private int caDays;
 
     @Option(
             names = "--certificate-days",
             paramLabel = "DAYS",
             defaultValue = "730",
-            description = "Validity of the members' certificates: ${DEFAULT-VALUE} days.")
+            description = "Issue the members' certificates for this many days. Default: ${DEFAULT-VALUE}.")
     private int certificateDays;
 
     @Mixin
@@ -137,17 +141,17 @@ public abstract class NewClusterCommand extends BaseCommand {
             require(!validators.isEmpty(), "Missing required option: '--validator=ADDRESS'");
         }
         requireValidators(this, validators);
-        require(members.size() <= MAX_MEMBERS, "a cluster has at most " + MAX_MEMBERS + " members");
+        require(members.size() <= MAX_MEMBERS, "a cluster can have at most " + MAX_MEMBERS + " members");
         require(
                 certificateDays >= 1 && certificateDays <= caDays && caDays <= 36_500,
-                "--certificate-days is at least 1 and at most --ca-days, and that at most 36500");
+                "--certificate-days must be between 1 and --ca-days, and --ca-days must be at most" + " 36500");
         if (members.size() % 2 == 0 && !allowEven) {
             throw new CommandException(MessageCode.EVEN_CLUSTER, evenNumber(members.size()));
         }
         if (relay != null) {
             require(
                     RelayIdentity.NAME.matcher(relay).matches(),
-                    "--relay is 1-32 lower-case letters, digits and hyphens");
+                    "--relay must be 1-32 lower-case letters, digits and hyphens");
             NewClusterCommand.requireNoNoise(this, validators);
             require(members.size() > 1, "--relay needs a cluster of several members");
             require(
@@ -189,7 +193,7 @@ public abstract class NewClusterCommand extends BaseCommand {
     public static void requireChainId(BaseCommand command, String chainId) {
         command.require(
                 chainId.matches("[A-Za-z0-9_.-]{1,50}"),
-                "--chain-id is 1-50 letters, digits, hyphens, underscores and dots");
+                "--chain-id must be 1-50 letters, digits, hyphens, underscores and dots");
     }
 
     public static void requireValidators(BaseCommand command, List<String> validators) {
@@ -208,25 +212,26 @@ public abstract class NewClusterCommand extends BaseCommand {
     public static void requireNoNoise(BaseCommand command, List<String> validators) {
         command.require(
                 validators.stream().noneMatch(address -> address.startsWith(ValidatorAddress.NOISE)),
-                "a relay runs on the node's host and needs no noise://; let the node listen on tcp://127.0.0.1:26658, or on unix://");
+                "a relay runs on the node's host and does not need noise://; configure the node to"
+                        + " listen on tcp://127.0.0.1:26658, or on unix://");
     }
 
     /** Prints what to do with the new home of a relay. */
     public static void printRelayHome(PrintWriter out, RelayPlan plan, Path home) {
-        out.println("Relay " + plan.name() + " for the host of the validator node: it dials "
-                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", "))
-                + ", which must be open to that host");
+        out.println("Relay " + plan.name() + ", for the validator node's host: allow that host to connect to "
+                + plan.members().stream().map(SocketAddressText::toString).collect(Collectors.joining(", ")));
         out.println("  copy    scp -rp " + Text.shellWord(home) + " NODE:raftkms-relay");
-        out.println("  start   there: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
+        out.println("  start   on that host: chmod -R go= raftkms-relay && raftkms relay -c raftkms-relay/"
                 + RelayConfiguration.FILE_NAME);
-        out.println("          docs/relay.md has the steps for a service");
+        out.println("          To run it as a service, see docs/operate/relays/set-up.md");
     }
 
     /** A sentence for an operator who is about to have an even number of members. */
     public static String evenNumber(int members) {
         return members == 2
                 ? "2 members tolerate no more failures than 1: if either stops, nothing is signed until it is back."
-                : members + " members tolerate no more failures than " + (members - 1) + ": " + (members / 2 - 1) + ".";
+                : members + " members tolerate no more failures than " + (members - 1) + ": in both cases, "
+                        + (members / 2 - 1) + " may fail.";
     }
 
     /** Where the homes are written. */

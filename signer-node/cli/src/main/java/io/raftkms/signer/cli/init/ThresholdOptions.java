@@ -22,16 +22,18 @@ public final class ThresholdOptions {
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Give each member a share instead of the key: any T of them sign together. Splits --key; for"
-                    + " shares that exist already, such as the shards of Horcrux, give --public-key instead.")
+            description = "Split --key, and give each member a key share instead of the whole key. Any T members"
+                    + " can sign together. If the shares already exist, such as Horcrux shards, use"
+                    + " --public-key instead of --key.")
     private Integer threshold;
 
     @Option(
             names = "--public-key",
             paramLabel = "KEY",
             description =
-                    "With --threshold: the key's public key, in hexadecimal, base64 or JSON. Each home gets a share file"
-                            + " without a share, which `softsign import` fills on the member's own host.")
+                    "With --threshold: use existing shares of this public key (hexadecimal, base64"
+                            + " or JSON). Each home gets an empty share file. Fill it with `softsign import`"
+                            + " on the member's own host.")
     private String publicKey;
 
     @Mixin
@@ -44,15 +46,16 @@ public final class ThresholdOptions {
      */
     public record SharedKey(Quorum quorum, boolean inHomes, boolean encrypted) {
         void print(ClusterPlan plan, PrintWriter out) {
-            out.println("Each member" + (quorum.holders() < quorum.voters() ? " but the witnesses" : "")
+            out.println("Each member" + (quorum.holders() < quorum.voters() ? " except the witnesses" : "")
                     + " signs with its own share of the key: " + quorum + ".");
             if (!inHomes) {
-                out.println("The homes have no shares yet. Before a member starts, import its own on its host:");
+                out.println("The homes contain no shares yet. Before you start a member, import its share on"
+                        + " its host:");
                 out.println("  raftkms softsign import --threshold " + quorum.threshold()
                         + (encrypted ? " --encrypt" : "") + " FILE HOME/" + plan.sharePath());
                 out.println(
-                        "  FILE is that host's CHAIN_shard.json of Horcrux, or a share file. Never bring two shares to"
-                                + " one host.");
+                        "  FILE is that host's Horcrux shard (CHAIN_shard.json) or a share file,"
+                                + " and HOME is the member's home directory. Never put two shares on one host.");
             }
             if (encrypted) {
                 out.println("The shares are encrypted. Set passphrase_file under [[providers.threshold]], or give the"
@@ -60,8 +63,9 @@ public final class ThresholdOptions {
             }
             if (inHomes) {
                 out.println(
-                        "Shares protect nothing while a copy of the whole key, or of these homes, is within reach: take"
-                                + " the key file offline once the cluster signs.");
+                        "Shares do not protect the key while an attacker can reach a copy of the"
+                                + " whole key or of these homes. Take the key file offline once the cluster"
+                                + " signs.");
             }
         }
     }
@@ -75,14 +79,14 @@ public final class ThresholdOptions {
         if (threshold == null) {
             command.require(
                     publicKey == null && !shares.encrypted(),
-                    "--public-key, --encrypt and --passphrase-file go with --threshold");
+                    "--public-key, --encrypt and --passphrase-file need --threshold");
             return;
         }
         int holders = plan.withKeys().size();
-        command.require(holders >= 2, "--threshold needs at least 2 members that are no witnesses");
+        command.require(holders >= 2, "--threshold needs at least 2 members that are not witnesses");
         command.require(
                 threshold >= 2 && threshold <= holders,
-                "--threshold is at least 2, and at most the number of members that are no witnesses, " + holders);
+                "--threshold must be between 2 and " + holders + ", the number of members that are not witnesses");
         command.require(!withKey || publicKey == null, "give either --key or --public-key");
         command.require(
                 withKey || publicKey != null || !shares.encrypted(),

@@ -30,7 +30,8 @@ final class AdmissionCommands {
     @Command(
             name = "invite",
             description = {
-                "Print the command that creates a relay on the host of a validator node. Run it on any member.",
+                "Print the command that creates a relay on the host of a validator node. Run"
+                        + " `invite` on any member.",
                 "It changes nothing, and the printed command contains no secret."
             },
             exitCodeList = {
@@ -40,7 +41,8 @@ final class AdmissionCommands {
                 ExitHelp.NOT_RUNNING
             })
     static final class RelayInviteCommand extends MemberCommand<Invitation> {
-        @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+        @Parameters(paramLabel = "NAME", description =
+                "The relay's name: 1-32 lower-case letters, digits and hyphens.")
         private String name;
 
         RelayInviteCommand(Environment environment) {
@@ -62,7 +64,8 @@ final class AdmissionCommands {
         @Override
         protected void print(Invitation invitation, PrintWriter out) {
             out.println(
-                    "Open these members' ports to the node's host, and run there, as root for the packaged service:");
+                    "Open the member ports below to the node's host. Then run this command on that"
+                            + " host (as root if you use the packaged service):");
             out.println("  " + invitation.command());
         }
     }
@@ -71,16 +74,18 @@ final class AdmissionCommands {
     @Command(
             name = "admit",
             description = {
-                "Admit the key of a relay under a name. Run it on any member with keys.",
-                "The relay may then ask for signatures on the chains whose definition names it. Take the fingerprint only"
-                        + " from the relay's own host: `raftkms relay init` and `raftkms config check` print this command."
+                "Admit a relay to the cluster by its name and key. Run this command on any member" + " with keys.",
+                "The relay can then request signatures for every chain that lists it. Take the"
+                        + " fingerprint only from the relay's own host: `raftkms relay init` and `raftkms"
+                        + " config check` print this command."
             },
             exitCodeList = {
-                ExitHelp.OK + "admitted, now or before",
+                ExitHelp.OK + "the relay is admitted",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.NOT_RUNNING,
-                ExitHelp.REFUSED + "the name is revoked or has another key, or this member cannot change definitions",
+                ExitHelp.REFUSED
+                        + "the name is revoked or has a different key, or this member cannot change definitions",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class RelayAdmitCommand extends ChangingCommand<AdmitReport> {
@@ -91,10 +96,10 @@ final class AdmissionCommands {
                 names = "--fingerprint",
                 required = true,
                 paramLabel = "SHA256",
-                description = "The fingerprint of the relay's key.")
+                description = "Admit the relay key with this fingerprint.")
         private String fingerprint;
 
-        @Option(names = "--replace", description = "End the admission of another key under this name.")
+        @Option(names = "--replace", description = "Replace the key that is currently admitted under this name.")
         private boolean replace;
 
         RelayAdmitCommand(Environment environment) {
@@ -123,7 +128,8 @@ final class AdmissionCommands {
             out.println("relay " + report.name() + " " + state + " admitted with key " + report.fingerprint());
             out.println(
                     report.chains().isEmpty()
-                            ? "No chain names it yet: give --relay " + report.name() + " to raftkms chain add."
+                            ? "No chain uses this relay yet: pass --relay " + report.name()
+                                    + " to `raftkms chain add`."
                             : "Its chains: " + String.join(", ", report.chains()));
         }
     }
@@ -132,7 +138,8 @@ final class AdmissionCommands {
         if (configuration.cluster().isEmpty()) {
             throw new CommandException(
                     MessageCode.CONFIGURATION_CONFLICT,
-                    configuration.file() + " is that of a single member, and a relay needs a cluster of several",
+                    configuration.file()
+                            + " belongs to a single member, but a relay needs a cluster of several members",
                     "Let this member dial the node directly, or add members with raftkms cluster grow.");
         }
     }

@@ -33,16 +33,17 @@ import sun.misc.Signal;
 @Command(
         name = "relay",
         description = {
-            "Run a relay on the host of a validator node, until it is told to stop (SIGTERM, SIGINT).",
-            "It has no consensus key. It is the node's signer, and gets each signature from whichever member can"
-                    + " give it. `raftkms relay init` makes its home. SIGHUP reloads it."
+            "Run a relay on the host of a validator node until it receives SIGTERM or SIGINT.",
+            "A relay holds no consensus key. It acts as the node's signer, and gets each signature"
+                    + " from an available member. Create its home with `raftkms relay init`. SIGHUP reloads"
+                    + " its configuration."
         },
         subcommands = RelayInitCommand.class,
         exitCodeList = {
             ExitHelp.OK + "shut down normally",
             ExitHelp.WRONG_USAGE,
             "10-19:fix the configuration, files or environment first",
-            "30-39:stopped by itself; restart it"
+            "30-39:the relay stopped itself: restart it"
         })
 public final class RelayCommand extends BaseCommand {
     private static final Logger LOG = LoggerFactory.getLogger(RelayProcess.class);
@@ -54,7 +55,7 @@ public final class RelayCommand extends BaseCommand {
             names = {"-c", "--config"},
             paramLabel = "FILE",
             defaultValue = RelayConfiguration.FILE_NAME,
-            description = "The relay's configuration. Default: ${DEFAULT-VALUE} in the current directory.")
+            description = "Use this relay configuration file. Default: ${DEFAULT-VALUE} in the current directory.")
     private Path given;
 
     RelayCommand(Environment environment) {
@@ -104,7 +105,8 @@ public final class RelayCommand extends BaseCommand {
             throw new CommandException(
                     MessageCode.CONFIGURATION_MISSING,
                     file + " does not exist",
-                    "name the relay's file with -c FILE; `raftkms relay init` or `raftkms cluster relay add` makes the home of a relay");
+                    "specify the relay's configuration file with -c. To create a relay's home, use"
+                            + " `raftkms relay init` or `raftkms cluster relay add`");
         }
         ConfigurationReading reading = ConfigurationFile.readRelay(file);
         if (reading instanceof ConfigurationReading.Invalid invalid) {

@@ -43,21 +43,23 @@ final class RelayCommands {
 
     /** What the commands have in common that issue a relay's certificate. */
     abstract static class IssuingCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Directory with ca.pem and ca.key.")
+        @Option(names = "--ca", required = true, paramLabel = "DIR", description =
+                "Use the CA in this directory (ca.pem and ca.key).")
         protected Path ca;
 
         @Option(
                 names = "--out",
                 required = true,
                 paramLabel = "DIR",
-                description = "Output directory; must be new or empty.")
+                description = "Write to this directory, which must be new or empty.")
         protected Path out;
 
         @Option(
                 names = "--days",
                 paramLabel = "DAYS",
                 defaultValue = "730",
-                description = "Validity: ${DEFAULT-VALUE} days, at most that of the CA.")
+                description = "Issue the certificate for this many days, but not beyond the CA's expiry."
+                        + " Default: ${DEFAULT-VALUE}.")
         private int days;
 
         @Mixin
@@ -71,7 +73,7 @@ final class RelayCommands {
         }
 
         final Duration validity() {
-            require(days >= 1 && days <= MAX_DAYS, "--days is 1 to " + MAX_DAYS);
+            require(days >= 1 && days <= MAX_DAYS, "--days must be 1 to " + MAX_DAYS);
             return Duration.ofDays(days);
         }
     }
@@ -80,9 +82,10 @@ final class RelayCommands {
     @Command(
             name = "add",
             description = {
-                "Make the home of a relay with a certificate from the CA. Run it on the machine with the CA key.",
-                "The relay's certificate lets it ask for signatures on its chains, and for nothing else.",
-                "`raftkms cluster relay invite` is the way without the CA key."
+                "Create the home of a relay with a certificate from the CA. Run this command on"
+                        + " the machine with the CA key.",
+                "The certificate allows the relay only to request signatures for its chains.",
+                "To create a relay without the CA key, use `raftkms cluster relay invite`."
             },
             exitCodeList = {
                 ExitHelp.OK + "the home is complete",
@@ -91,7 +94,8 @@ final class RelayCommands {
                 ExitHelp.TLS + "the CA directory cannot be used"
             })
     static final class RelayAddCommand extends IssuingCommand {
-        @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+        @Parameters(paramLabel = "NAME", description =
+                "The relay's name: 1-32 lower-case letters, digits and hyphens.")
         private String name;
 
         @Option(
@@ -99,7 +103,8 @@ final class RelayCommands {
                 required = true,
                 paramLabel = "HOST[:PEER]",
                 description =
-                        "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
+                        "Connect to this member. The peer port defaults to 26671. Repeat for each"
+                                + " member except witnesses.")
         private List<String> members;
 
         @Option(
@@ -107,7 +112,8 @@ final class RelayCommands {
                 required = true,
                 paramLabel = "ID",
                 description =
-                        "The chain of the nodes. For several chains, give one for each --validator, in their order.")
+                        "Serve this chain. For several chains, give one --chain-id for each"
+                                + " --validator, in the same order.")
         private List<String> chains;
 
         @Option(
@@ -115,7 +121,8 @@ final class RelayCommands {
                 required = true,
                 paramLabel = "ADDRESS",
                 description =
-                        "A node's priv_validator_laddr, such as tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
+                        "Connect to this priv_validator_laddr of a node, such as"
+                                + " tcp://127.0.0.1:26658 or unix:///path. May be repeated.")
         private List<String> validators;
 
         RelayAddCommand(Environment environment) {
@@ -159,7 +166,7 @@ final class RelayCommands {
     @Command(
             name = "renew",
             description = {
-                "Issue a new key and certificate for a relay. Run it on the machine with the CA key.",
+                "Issue a new key and certificate for a relay. Run this command on the machine with" + " the CA key.",
                 "The old certificate stays valid until it expires. If it was stolen, revoke the relay instead."
             },
             exitCodeList = {
@@ -176,7 +183,7 @@ final class RelayCommands {
                 names = "--chain-id",
                 required = true,
                 paramLabel = "ID",
-                description = "A chain for which it may ask. Repeat it for each of its chains.")
+                description = "Allow the relay to request signatures for this chain. Repeat for each of its chains.")
         private List<String> chains;
 
         /**
@@ -213,10 +220,12 @@ final class RelayCommands {
             result.print(new Renewed(relay, directory.toString(), renewed.chains(), admit), text -> {
                 text.println("written: " + directory.resolve(HomeLayout.TLS) + ", valid until " + renewed.until());
                 text.println(
-                        "Copy its files to tls/ in the relay's home, for the relay's user only, and restart the relay.");
+                        "Copy these files to tls/ in the relay's home, make them readable only by"
+                                + " the relay's user, and restart the relay.");
                 text.println(
-                        "This is a new key. If the old key is admitted, the relay loses the chains that it has through"
-                                + " that admission at the restart. To keep them, run this on a member with keys when you restart it:");
+                        "This is a new key. If the old key is admitted, the restarted relay loses"
+                                + " access to the chains that depend on that admission. To keep access, run"
+                                + " this on a member with keys when you restart the relay:");
                 text.println("  " + admit);
             });
             return ExitCode.OK.code();
@@ -228,13 +237,14 @@ final class RelayCommands {
                 .or(() -> SocketAddressText.parse(member + ":" + PEER_PORT))
                 .filter(address -> address.port() > 0)
                 .orElseThrow(() -> command.usage(
-                        "--member " + member + " is not HOST[:PEER], as in 10.0.0.11 or [fd00::11]:26671"));
+                        "--member " + member
+                                + " must have the form HOST[:PEER], such as 10.0.0.11 or [fd00::11]:26671"));
     }
 
     /** Takes a SHA-256 fingerprint with or without colons, and returns it in lower-case hex. */
     static String fingerprint(BaseCommand command, String option, String given) {
         String hex = given.strip().replace(":", "").toLowerCase(Locale.ROOT);
-        command.require(hex.matches("[0-9a-f]{64}"), option + " is a SHA-256 fingerprint: 64 hex digits");
+        command.require(hex.matches("[0-9a-f]{64}"), option + " must be a SHA-256 fingerprint: 64 hex digits");
         return hex;
     }
 
@@ -243,7 +253,7 @@ final class RelayCommands {
         String prefix = RelayIdentity.commonName("");
         String name = given.startsWith(prefix) ? given.substring(prefix.length()) : given;
         command.require(
-                RelayIdentity.NAME.matcher(name).matches(), "NAME is 1-32 lower-case letters, digits and hyphens");
+                RelayIdentity.NAME.matcher(name).matches(), "NAME must be 1-32 lower-case letters, digits and hyphens");
         return name;
     }
 
@@ -251,12 +261,15 @@ final class RelayCommands {
     @Command(
             name = "revoke",
             description = {
-                "Make all members refuse a relay for good, with every certificate of its name. Run it on any member.",
-                "Its nodes get no signatures until a relay of another name serves them."
+                "Permanently revoke a relay. All members then refuse every certificate with its"
+                        + " name. Run this command on any member.",
+                "Its nodes get no signatures until a relay with a different name serves them."
             },
             exitCodeList = {
-                ExitHelp.OK + "revoked on this member, and on those that answer; the others follow when they are back",
-                ExitHelp.USAGE + "wrong options or arguments, or no relay of this name is admitted or was heard",
+                ExitHelp.OK + "the relay is revoked on all reachable members; the other members revoke it when"
+                        + " they return",
+                ExitHelp.USAGE + "invalid options or arguments, or no relay of this name is admitted or was seen"
+                        + " recently",
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the list of revoked relays cannot be written",
                 ExitHelp.NOT_RUNNING
@@ -267,7 +280,7 @@ final class RelayCommands {
 
         @Option(
                 names = "--unheard",
-                description = "Revoke the name although no member has heard it in the last minutes.")
+                description = "Revoke the name even if no member has heard from that relay in the last few minutes.")
         private boolean unheard;
 
         RelayRevokeCommand(Environment environment) {
@@ -284,8 +297,8 @@ final class RelayCommands {
             // A mistyped name would leave the stolen certificate valid, and the operator reassured.
             require(
                     unheard || heard.contains(relay) || isAdmitted(connection, relay),
-                    "no member has heard relay " + relay + " in the last minutes"
-                            + (heard.isEmpty() ? "" : ", only " + String.join(", ", heard))
+                    "no member has heard from relay " + relay + " in the last few minutes"
+                            + (heard.isEmpty() ? "" : ", only from " + String.join(", ", heard))
                             + "; if the name is right, add --unheard");
             return connection.call(AdminRoute.REVOKE_RELAY, new RevokeRequest(relay));
         }
@@ -302,8 +315,8 @@ final class RelayCommands {
         protected void print(RevokeReport report, PrintWriter out) {
             out.println("relay " + report.name() + " is revoked on " + String.join(", ", report.stored()));
             if (!report.missing().isEmpty()) {
-                out.println("not yet on " + String.join(", ", report.missing())
-                        + ": each gets it as soon as it answers, and serves the relay until then");
+                out.println("not yet revoked on " + String.join(", ", report.missing())
+                        + ": these members keep serving the relay until they are reachable again");
             }
         }
     }

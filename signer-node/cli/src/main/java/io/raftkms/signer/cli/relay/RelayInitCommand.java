@@ -42,15 +42,16 @@ import picocli.CommandLine.Parameters;
         name = "init",
         description = {
             "Create the home of a relay with its own key, on the host of a validator node. It needs no CA key.",
-            "Take this command from `raftkms cluster relay invite NAME` on a member. It prints the command that admits the"
-                    + " relay.",
-            "If the home exists, it keeps its key and its relay.toml, and gets the CA certificates with these fingerprints."
+            "Run `raftkms cluster relay invite NAME` on a member to get the full command line."
+                    + " `relay init` then prints the command that admits the relay.",
+            "If the home already exists, the command keeps its key and relay.toml, and installs"
+                    + " the CA certificates with the given fingerprints."
         },
         exitCodeList = {
             ExitHelp.OK + "the home is complete",
             ExitHelp.WRONG_USAGE,
-            ExitHelp.FILE + "the directory has other content, or cannot be written",
-            ExitHelp.TLS + "no member has shown a CA certificate with this fingerprint"
+            ExitHelp.FILE + "the directory contains other files, or cannot be written",
+            ExitHelp.TLS + "no member presented a CA certificate with this fingerprint"
         })
 final class RelayInitCommand extends BaseCommand {
     /** The package creates it, and raftkms-relay.service expects the home there. */
@@ -59,14 +60,15 @@ final class RelayInitCommand extends BaseCommand {
     private static final Duration HANDSHAKE = Duration.ofSeconds(3);
     private static final int MOST_MEMBERS = 32;
 
-    @Parameters(paramLabel = "NAME", description = "1-32 lower-case letters, digits and hyphens.")
+    @Parameters(paramLabel = "NAME", description = "The relay's name: 1-32 lower-case letters, digits and hyphens.")
     private String name;
 
     @Option(
             names = "--member",
             required = true,
             paramLabel = "HOST[:PEER]",
-            description = "A member and its peer port, 26671 unless given. Repeat it for each member but witnesses.")
+            description = "Connect to this member. The peer port defaults to 26671. Repeat for each member"
+                    + " except witnesses.")
     private List<String> members;
 
     @Option(
@@ -80,8 +82,8 @@ final class RelayInitCommand extends BaseCommand {
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "The home. Default: /var/lib/raftkms-relay if it exists, else raftkms-relay in the current"
-                    + " directory.")
+            description = "Create the home in this directory. Default: /var/lib/raftkms-relay if it exists,"
+                    + " otherwise raftkms-relay in the current directory.")
     private Path out;
 
     @Option(names = "--dry-run", description = "Check the members' CA and the directory, but write nothing.")
@@ -186,7 +188,8 @@ final class RelayInitCommand extends BaseCommand {
         if (caChanged && !own.selfSigned()) {
             throw new CommandException(
                     MessageCode.FILE_EXISTS,
-                    home + " has a certificate that a CA has issued, and other CA certificates than these",
+                    home + " contains a CA-issued certificate, and its CA certificates do not match the"
+                            + " given fingerprints",
                     "Renew it with raftkms cluster relay renew, or name a new directory with --out.");
         }
         if (caChanged && !dryRun) {
@@ -200,17 +203,17 @@ final class RelayInitCommand extends BaseCommand {
             out.println("The members' CA has this fingerprint. Dry run: " + home
                     + (made.created()
                             ? " would be created."
-                            : made.caChanged() ? " would get other CA certificates." : " would not change."));
+                            : made.caChanged() ? " would get different CA certificates." : " would not change."));
             return;
         }
         out.println(
                 made.created()
                         ? "Created the home of relay " + made.name() + " in " + home + "."
                         : "Relay " + made.name() + " keeps its key in " + home + "."
-                                + (made.caChanged() ? " It has other CA certificates now: restart it." : ""));
-        out.println("Admit it, on a member:");
+                                + (made.caChanged() ? " Its CA certificates have changed: restart it." : ""));
+        out.println("To admit the relay, run on a member:");
         out.println("  " + made.admit());
-        out.println("Start it, on this host:");
+        out.println("To start the relay, run on this host:");
         out.println(
                 home.equals(PACKAGED_HOME)
                         ? "  sudo systemctl enable --now raftkms-relay"

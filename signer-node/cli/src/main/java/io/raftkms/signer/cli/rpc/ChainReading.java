@@ -126,8 +126,8 @@ public final class ChainReading {
         try {
             return tryRepeatedly(read);
         } catch (IOException e) {
-            say.accept("note: the mark is not checked against chain "
-                    + chain.orElseThrow().chainId() + ": " + e.getMessage());
+            say.accept("note: the mark could not be checked against chain " + chain.orElseThrow().chainId() + ": "
+                    + e.getMessage());
             return Optional.empty();
         }
     }
@@ -143,7 +143,7 @@ public final class ChainReading {
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new CommandException(MessageCode.WATCH_NOT_DONE, "it was interrupted", e);
+                throw new CommandException(MessageCode.WATCH_NOT_DONE, "the command was interrupted", e);
             }
         }
         return Optional.empty();
@@ -173,13 +173,13 @@ public final class ChainReading {
             throw new CommandException(
                     MessageCode.WATCH_NOT_DONE,
                     "the votes for the halted height cannot be read: " + e.getMessage() + "; nothing was changed",
-                    "Give the address of another node with --rpc. If you have none, and know what the key has signed,"
-                            + " add --ignore-rpc.");
+                    "Give the address of another node with --rpc. If you have no other node, and"
+                            + " you know what the key has signed, add --ignore-rpc.");
         }
         last.filter(vote -> vote.compareTo(mark) > 0).ifPresent(vote -> {
             throw new CommandException(
                     MessageCode.MARK_BELOW_SIGNATURE,
-                    "a node of chain " + chain.orElseThrow().chainId() + " has a vote of " + address + " at " + vote
+                    "a node of chain " + chain.orElseThrow().chainId() + " has a vote by " + address + " at " + vote
                             + ", but the key would sign above " + mark.asMark() + "; nothing was changed",
                     "stop every other signer of the key; then " + next.apply(vote));
         });

@@ -80,7 +80,8 @@ public final class ForeignSignatures {
             long end = next + blocks;
             while (next < end) {
                 if (nanoTime.getAsLong() - began > limit.toNanos()) {
-                    throw notDone("after " + limit.toSeconds() + " s " + (end - next) + " blocks were still missing");
+                    throw notDone("after " + limit.toSeconds() + " s, " + (end - next)
+                            + " blocks were still missing");
                 }
                 switch (watched.check(address, next)) {
                     case SIGNED -> throw foreign(address, next);
@@ -92,14 +93,14 @@ public final class ForeignSignatures {
             throw notDone("the node's RPC failed: " + e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw notDone("it was interrupted");
+            throw notDone("the command was interrupted");
         }
     }
 
     private CommandException foreign(String address, long height) {
         return new CommandException(
                 MessageCode.FOREIGN_SIGNATURE,
-                "the commit of block " + height + " on chain " + chainId + " has a signature of " + address);
+                "the commit of block " + height + " on chain " + chainId + " contains a signature by " + address);
     }
 
     private static CommandException notDone(String why) {
@@ -199,7 +200,7 @@ public final class ForeignSignatures {
                 } catch (IOException e) {
                     reasons.add(node + ": " + e.getMessage());
                     if (failing.add(node)) {
-                        trouble.accept(node + ": " + e.getMessage() + "; it is asked again");
+                        trouble.accept(node + ": " + e.getMessage() + "; retrying");
                     }
                 }
             }
@@ -213,7 +214,7 @@ public final class ForeignSignatures {
         private Sighting check(NodeRpc node, String address, long height) throws IOException, InterruptedException {
             long newest = node.newest(chainId);
             if (newest < height - USUAL_DISTANCE && behind.add(node)) {
-                trouble.accept(node + ": it is behind, its newest block is " + newest);
+                trouble.accept(node + " is behind: its latest block is " + newest);
             }
             if (newest <= height) {
                 return Sighting.NOT_KNOWN_YET;

@@ -35,7 +35,7 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
         private static final long serialVersionUID = 1;
 
         QuietException(long newest, IOException cause) {
-            super("no block has come after " + newest + ", and " + cause.getMessage(), cause);
+            super("there is no new block after " + newest + ", and " + cause.getMessage(), cause);
         }
     }
 
@@ -102,7 +102,7 @@ public record HaltedChain(String chainId, long waitsAt, ValidatorSet validators,
     /** A node that shows no votes must never pass for one that has none. */
     private static ConsensusState withVotes(ChainRpc chain, ConsensusState state) throws IOException {
         if (!state.showsVotes()) {
-            throw new IOException("node " + chain + ": the nodes of this chain do not show their votes");
+            throw new IOException("node " + chain + ": the nodes of this chain do not report their votes");
         }
         return state;
     }

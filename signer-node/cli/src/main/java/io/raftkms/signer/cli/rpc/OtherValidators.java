@@ -36,7 +36,7 @@ public final class OtherValidators {
                     .filter(signer -> !signer.equals(address))
                     .toList();
             if (!validators.decides(others)) {
-                return Optional.of("without this key, the commit of block " + height + " has only "
+                return Optional.of("without this key, the commit of block " + height + " would have only "
                         + (int) (validators.share(others) * 100) + " % of the voting power");
             }
         }

@@ -55,7 +55,7 @@ public final class SignaturesAbove {
             return signatures.search(node, mark, LIMIT, nanoTime);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CommandException(MessageCode.WATCH_NOT_DONE, "it was interrupted", e);
+            throw new CommandException(MessageCode.WATCH_NOT_DONE, "the command was interrupted", e);
         }
     }
 }

@@ -44,14 +44,15 @@ public final class WatchOption {
     @Option(
             names = "--watch-blocks",
             paramLabel = "N",
-            description = "First watch N new blocks, and refuse if one has a signature by the key; needs --rpc.")
+            description = "First watch N new blocks, and refuse to continue if the key has signed any of them."
+                    + " Requires --rpc.")
     private Integer blocks;
 
     @Option(
             names = "--rpc",
             paramLabel = "URL",
-            description = "RPC address of a node of the chain, such as http://HOST:26657, to check the mark"
-                    + " against. Repeat it, so that one node may fail.")
+            description = "Check the mark against the chain at this RPC address, such as http://HOST:26657."
+                    + " Repeat with other nodes in case one fails.")
     private List<URI> rpc = List.of();
 
     @Mixin
@@ -69,10 +70,10 @@ public final class WatchOption {
     /** Whether the operator asked for a watch. */
     public boolean watches() {
         if (blocks != null && rpc.isEmpty()) {
-            throw usage("--watch-blocks and --rpc go together");
+            throw usage("--watch-blocks needs --rpc");
         }
         if (blocks != null && (blocks < 1 || blocks > MOST)) {
-            throw usage("--watch-blocks is 1 to " + MOST + ", not " + blocks);
+            throw usage("--watch-blocks must be 1 to " + MOST + ", not " + blocks);
         }
         return blocks != null;
     }
@@ -88,7 +89,7 @@ public final class WatchOption {
         }
         String address = ConsensusAddress.of(key).hex();
         Lines err = new Lines(command.commandLine().getErr());
-        err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures of " + address);
+        err.say("watching " + blocks + " blocks of chain " + chainId + " for signatures by " + address);
         new ForeignSignatures(nodes(), chainId, BETWEEN, System::nanoTime)
                 .watch(address, blocks, FOR_ONE.multipliedBy(blocks + 2L), err);
     }
@@ -106,7 +107,7 @@ public final class WatchOption {
         requireAbove(
                 new KeyId(plan.chainId(), ConsensusPublicKey.ofHex(plan.publicKey())),
                 new HeightRoundStep(mark.height(), mark.round(), step),
-                "copy the state file that the last one wrote, and import that");
+                "import the state file of the signer that signed last");
     }
 
     /**
@@ -140,7 +141,7 @@ public final class WatchOption {
         }
         if (newest.isEmpty() && !failed.isEmpty()) {
             throw new CommandException(
-                    MessageCode.WATCH_NOT_DONE, "no node says how high the chain is: " + String.join("; ", failed));
+                    MessageCode.WATCH_NOT_DONE, "no node reported the chain's height: " + String.join("; ", failed));
         }
         return newest;
     }

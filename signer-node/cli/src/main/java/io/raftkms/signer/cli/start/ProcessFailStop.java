@@ -29,7 +29,7 @@ public final class ProcessFailStop implements FailStop {
     /** Handler for the JVM: any thread that dies of an error takes the whole process with it. */
     public void uncaught(Thread thread, Throwable failure) {
         MessageCode code = failure instanceof OutOfMemoryError ? MessageCode.OUT_OF_MEMORY : MessageCode.THREAD_DIED;
-        halt(code, "thread " + thread.getName() + " died of " + failure, failure);
+        halt(code, "thread " + thread.getName() + " failed with " + failure, failure);
     }
 
     @Override

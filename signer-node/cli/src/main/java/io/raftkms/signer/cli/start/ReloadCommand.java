@@ -27,7 +27,8 @@ import picocli.CommandLine.Mixin;
         description = {
             "Reload a running member's configuration, keys and TLS files, as SIGHUP does.",
             "Everything is checked first; if anything is wrong, nothing changes. Unchanged links stay connected.",
-            "With the relay.toml of a running relay, reload its [[validator]] tables and identity keys."
+            "If -c names the relay.toml of a running relay, the relay reloads its [[validator]]"
+                    + " tables and identity keys."
         },
         exitCodeList = {
             ExitHelp.OK + "reloaded, except for settings that are shown as needing a restart",
@@ -35,7 +36,7 @@ import picocli.CommandLine.Mixin;
             ExitHelp.CONFIGURATION + "the configuration has errors: nothing has changed",
             ExitHelp.FILE + "the configuration is missing or unreadable: nothing has changed",
             ExitHelp.KEY + "a key cannot be used: nothing has changed",
-            ExitHelp.TLS + "TLS material cannot be used: nothing has changed",
+            ExitHelp.TLS + "a TLS file cannot be used: nothing has changed",
             ExitHelp.WRONG_PLACE + "the member is not running, or is starting or stopping"
         })
 public final class ReloadCommand extends BaseCommand {
@@ -86,7 +87,7 @@ public final class ReloadCommand extends BaseCommand {
         if (report.changed().isEmpty()) {
             out.println("nothing has changed");
         }
-        report.changed().forEach(change -> out.println("in use: " + change));
+        report.changed().forEach(change -> out.println("applied: " + change));
         report.needsRestart().forEach(setting -> out.println("needs a restart: " + setting));
     }
 }

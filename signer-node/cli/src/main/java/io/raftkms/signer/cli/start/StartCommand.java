@@ -29,15 +29,17 @@ import sun.misc.Signal;
 @Command(
         name = "start",
         description = {
-            "Run one member until it is told to stop (SIGTERM, SIGINT). SIGHUP reloads, as `raftkms reload` does.",
-            "A tmkms.toml without [cluster] runs as a cluster of one, once `raftkms init HOME` has added identity and data."
+            "Run a member until it receives SIGTERM or SIGINT. SIGHUP reloads its configuration,"
+                    + " like `raftkms reload`.",
+            "A tmkms.toml without [cluster] runs as a single member. Run `raftkms init` on its"
+                    + " directory first."
         },
         exitCodeList = {
             ExitHelp.OK + "shut down normally",
             ExitHelp.WRONG_USAGE,
             "10-19:fix the configuration, files or environment first",
-            "20-29:refused for safety, or the disk failed: do not restart by itself",
-            "30-39:stopped by itself; restart it"
+            "20-29:the member refused to run for safety, or the disk failed: do not restart it" + " automatically",
+            "30-39:the member stopped itself: restart it"
         })
 public final class StartCommand extends BaseCommand {
     private static final Logger LOG = LoggerFactory.getLogger(StartCommand.class);

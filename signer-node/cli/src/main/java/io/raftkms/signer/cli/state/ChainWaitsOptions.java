@@ -6,18 +6,18 @@ import picocli.CommandLine.Option;
 public final class ChainWaitsOptions {
     @Option(
             names = "--chain-waits",
-            description = "State that the chain is halted and waits for this validator, and that nobody has signed"
-                    + " with the key at that height. The key then signs there before the mark is confirmed. Restart"
-                    + " the validator node afterwards.")
+            description = "Confirm that the chain is halted and waiting for this validator, and that the key has"
+                    + " not signed at that height. The key can then sign at that height while the mark is"
+                    + " still unconfirmed. Restart the validator node afterwards.")
     private boolean chainWaits;
 
-    @Option(names = "--yes", description = "Accept the height that the command finds without asking.")
+    @Option(names = "--yes", description = "Accept the detected height without asking.")
     private boolean yes;
 
     @Option(
             names = "--ignore-rpc",
-            description = "Do not check --chain-waits against RPC. Give this only if the RPC node is stuck, or does"
-                    + " not serve /consensus_state.")
+            description = "Do not check --chain-waits against RPC. Use this option only if the RPC node is"
+                    + " stuck, or does not serve /consensus_state.")
     private boolean ignoreRpc;
 
     public boolean given() {

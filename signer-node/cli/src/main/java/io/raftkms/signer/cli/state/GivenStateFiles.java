@@ -93,7 +93,7 @@ final class GivenStateFiles {
             Optional<String> foreign = whyForeign(file, chainId, key, proven);
             if (foreign.isPresent()) {
                 throw new CommandException(
-                        MessageCode.IMPORT_FOREIGN, file.path + " is not that of this key: " + foreign.get());
+                        MessageCode.IMPORT_FOREIGN, file.path + " does not belong to this key: " + foreign.get());
             }
         }
         return Collections.max(
@@ -122,8 +122,8 @@ final class GivenStateFiles {
     /** A warning if the files cannot be those of all cosigners of Horcrux, which are at least two with two files each. */
     Optional<String> incomplete() {
         return files.size() < 4 && files.stream().anyMatch(GivenStateFiles::isOfHorcrux)
-                ? Optional.of("another file of Horcrux can be higher. Stop all cosigners, and give both state files of"
-                        + " each of them: the highest counts")
+                ? Optional.of("another Horcrux state file may contain a higher position. Stop all cosigners, and"
+                        + " give both state files of each cosigner. The highest position is imported")
                 : Optional.empty();
     }
 
@@ -131,8 +131,9 @@ final class GivenStateFiles {
     Optional<String> unproven(String chainId, ConsensusPublicKey key) {
         return files.stream().anyMatch(GivenStateFiles::isOfHorcrux) && !provesKey(chainId, key)
                 ? Optional.of(
-                        "none of these files has a signature by this key, so they may be those of another validator."
-                                + " Give the files named CHAIN_priv_validator_state.json too")
+                        "none of these files contains a signature by this key, so they may belong"
+                                + " to a different validator. Also give the files named"
+                                + " CHAIN_priv_validator_state.json")
                 : Optional.empty();
     }
 
@@ -161,7 +162,7 @@ final class GivenStateFiles {
             throw new CommandException(
                     MessageCode.FILE_MISSING,
                     file + " does not exist",
-                    "check the path; if the file no longer exists: " + FirstMarks.WITHOUT_STATE_FILE);
+                    "check the path; if the file no longer exists, run: " + FirstMarks.WITHOUT_STATE_FILE);
         } catch (IOException e) {
             throw new CommandException(MessageCode.FILE_UNREADABLE, file + ": " + Text.reason(e), e);
         }

@@ -14,9 +14,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "pause",
         description = {
-            "Stop keys from signing on all members until they are resumed: an emergency stop or, with --at-height, a"
-                    + " planned halt.",
-            "A pause never weakens an earlier one."
+            "Pause signing on all members until you run `raftkms resume`. Use this command for an"
+                    + " emergency stop, or with --at-height for a planned halt.",
+            "If a key is already paused, the stricter pause applies."
         },
         exitCodeList = {
             ExitHelp.OK + "the keys are paused",
@@ -30,7 +30,8 @@ public final class PauseCommand extends KeysCommand {
     @Option(
             names = "--at-height",
             paramLabel = "H",
-            description = "First height that is not signed; default: stop at once.")
+            description = "Stop signing at this height: H is the first height that is not signed. Default: stop"
+                    + " immediately.")
     private Long atHeight;
 
     PauseCommand(Environment environment) {

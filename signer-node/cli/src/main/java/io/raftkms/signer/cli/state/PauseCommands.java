@@ -20,13 +20,14 @@ final class PauseCommands {
         @Option(
                 names = {"--chain-id", "--chain"},
                 paramLabel = "ID",
-                description = "The chain; default: every enrolled key.")
+                description = "Select the keys of this chain. Default: all enrolled keys.")
         protected String chainId;
 
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "One key of the chain, " + PublicKeyArgument.FORMS + "; default: all of them.")
+                description = "Select one key of the chain, " + PublicKeyArgument.FORMS
+                        + ". Default: all keys of the chain.")
         private String publicKey;
 
         @Spec

@@ -14,13 +14,14 @@ public final class PositionOption {
             names = "--height",
             required = true,
             paramLabel = "H",
-            description = "New high-water mark: the end of this height, or the given --round and --step.")
+            description = "Set the high-water mark to the end of this height, or to --round and --step within it.")
     private long height;
 
-    @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+    @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
     private Integer round;
 
-    @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
+    @Option(names = "--step", paramLabel = "STEP", description =
+            "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
     private String step;
 
     public long height() {
@@ -30,7 +31,7 @@ public final class PositionOption {
     /** Null if it was not given. */
     public Integer round() {
         if ((round == null) != (step == null)) {
-            throw new ParameterException(command.commandLine(), "--round and --step go together");
+            throw new ParameterException(command.commandLine(), "--round and --step must be used together");
         }
         return round;
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 /** {@code raftkms resume}. */
 @Command(
         name = "resume",
-        description = {"Let paused keys sign again, on all members.", "Sealed keys stay sealed."},
+        description = {"Resume signing with paused keys on all members.", "Sealed keys stay sealed."},
         exitCodeList = {
             ExitHelp.OK + "the keys are no longer paused",
             ExitHelp.WRONG_USAGE,

@@ -62,7 +62,7 @@ import picocli.CommandLine.Spec;
 /** {@code raftkms state …}. */
 @Command(
         name = "state",
-        description = "Enrol keys, hand them over to another signer, and show what was signed.",
+        description = "Enroll keys, hand them over to another signer, and show what was signed.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             StateInitCommand.class,
@@ -92,13 +92,13 @@ public final class StateCommand extends CommandGroup {
         return switch (report.action()) {
             case EnrolmentReport.RAISE ->
                 report.already()
-                        ? "already at this position: the high-water mark of"
+                        ? "no change was needed to the high-water mark of"
                         : report.done() ? "raised the high-water mark of" : "would raise the high-water mark of";
             case EnrolmentReport.UNSEAL -> report.done() ? "unsealed" : "would unseal";
             default ->
                 report.already()
                         ? "already enrolled with the same values:"
-                        : report.done() ? "enrolled" : "would enrol";
+                        : report.done() ? "enrolled" : "would enroll";
         };
     }
 
@@ -106,15 +106,16 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "init",
             description = {
-                "Enrol the chain's key: from now on the cluster signs with it, above the mark given here.",
-                "Repeating it with the same values changes nothing."
+                "Enroll a chain's key without a state file. The cluster then signs with the key"
+                        + " above the high-water mark that you specify.",
+                "Repeating the command with the same values changes nothing."
             },
             exitCodeList = {
                 ExitHelp.OK + "the key is enrolled",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
                 ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-                ExitHelp.REFUSED + "the key is enrolled with other values",
+                ExitHelp.REFUSED + "the key is enrolled with different values",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateInitCommand extends MemberCommand<EnrolmentReport> {
@@ -136,13 +137,14 @@ public final class StateCommand extends CommandGroup {
 
         /** A chain on which the key has never signed. */
         static final class NewChain {
-            @Option(names = "--new-chain", required = true, description = "The key has never signed on this chain.")
+            @Option(names = "--new-chain", required = true, description =
+                    "Confirm that the key has never signed on this chain.")
             private boolean newChain;
 
             @Option(
                     names = "--initial-height",
                     paramLabel = "H",
-                    description = "First height of the new chain; 1 unless given.")
+                    description = "Set the first height of the new chain. Default: 1.")
             private long initialHeight = 1;
         }
 
@@ -153,17 +155,17 @@ public final class StateCommand extends CommandGroup {
                     required = true,
                     paramLabel = "H",
                     description =
-                            "Never sign at or below this height, in any round; with --round and --step: at or below that"
-                                    + " position.")
+                            "Never sign at or below this height, in any round. With --round and"
+                                    + " --step, never sign at or below that position.")
             private long height;
 
-            @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+            @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
             private Integer round;
 
             @Option(
                     names = "--step",
                     paramLabel = "STEP",
-                    description = "proposal, prevote or precommit, with --round.")
+                    description = "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
             private String step;
         }
 
@@ -175,10 +177,10 @@ public final class StateCommand extends CommandGroup {
         public Integer call() {
             require(
                     start != null,
-                    "say where the key starts to sign: --new-chain if it has never signed on this chain, otherwise"
-                            + " --height H with a height that it cannot have reached. If you have the"
-                            + " state file that the old signer wrote last, run this instead: raftkms state import -c FILE"
-                            + key.arguments() + " STATE-FILE");
+                    "specify where the key starts to sign. Use --new-chain if it has never signed"
+                            + " on this chain. Otherwise use --height H, with a height that the key cannot"
+                            + " have reached. If you have the old signer's latest state file, run this instead: "
+                            + commandLine("state import") + key.arguments() + " STATE-FILE");
             return super.call();
         }
 
@@ -215,7 +217,8 @@ public final class StateCommand extends CommandGroup {
             if (start.newChain != null) {
                 return new EnrolRequest(key.chainId(), key.publicKey(), start.newChain.initialHeight, null, null, null);
             }
-            require((start.floor.round == null) == (start.floor.step == null), "--round and --step go together");
+            require((start.floor.round == null) == (start.floor.step == null),
+                    "--round and --step must be used together");
             return new EnrolRequest(
                     key.chainId(), key.publicKey(), null, start.floor.height, start.floor.round, start.floor.step);
         }
@@ -234,8 +237,9 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "lower",
             description = {
-                "Lower the high-water mark of a paused key, for a chain that was restarted at a lower height. It asks for"
-                        + " confirmation and for a reason, which is kept in the log.",
+                "Lower the high-water mark of a paused key, for a chain that was restarted at a"
+                        + " lower height. The command asks for confirmation and for a reason, which is kept"
+                        + " in the log.",
                 "Above the new mark, the key signs nothing that conflicts with what it signed before, unless you add"
                         + " --forget-recent."
             },
@@ -243,8 +247,8 @@ public final class StateCommand extends CommandGroup {
                 ExitHelp.OK + "the high-water mark is set",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
-                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
-                ExitHelp.REFUSED + "the lowering is refused, or not confirmed",
+                ExitHelp.WRONG_PLACE + "the member is not running, or another member is the leader",
+                ExitHelp.REFUSED + "the change was refused or not confirmed",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateLowerCommand extends MemberCommand<MarkReport> {
@@ -257,7 +261,8 @@ public final class StateCommand extends CommandGroup {
         @Option(
                 names = "--forget-recent",
                 description =
-                        "Also forget what was signed above the new mark: different bytes may then be signed there.")
+                        "Also forget what was signed above the new mark. The key can then sign"
+                                + " conflicting messages at those positions.")
         private boolean forgetRecent;
 
         StateLowerCommand(Environment environment) {
@@ -297,7 +302,7 @@ public final class StateCommand extends CommandGroup {
         @Override
         protected void print(MarkReport report, PrintWriter out) {
             out.println("the high-water mark on chain " + report.chainId() + " is " + Text.mark(report.mark())
-                    + "; above it " + report.binding() + " reservations still apply");
+                    + "; " + report.binding() + " reservations above the mark still apply");
         }
 
         /** Asks the operator for the reason. There is no option for it, so that no script can lower a mark. */
@@ -305,9 +310,10 @@ public final class StateCommand extends CommandGroup {
             TerminalQuestion question = new TerminalQuestion(MessageCode.LOWER_NOT_CONFIRMED, null);
             Console console = question.console();
             console.printf("Heights above the new high-water mark can be signed again on chain %s.%n", key.chainId());
-            question.require(key.chainId(), "Type the chain's id to continue: ", "the chain's id");
+            question.require(key.chainId(), "Type the chain id to continue: ", "the chain id");
             if (forgetRecent) {
-                console.printf("What was signed there is forgotten: different bytes may be signed instead.%n");
+                console.printf("Earlier signatures at those heights will be forgotten, so the key can sign"
+                        + " conflicting messages.%n");
                 question.require(
                         "forget",
                         "Type \"forget\" if the chain has no signature of the key above the new mark: ",
@@ -324,7 +330,7 @@ public final class StateCommand extends CommandGroup {
     /** {@code raftkms state show}. */
     @Command(
             name = "show",
-            description = "Show every enrolled key and its high-water mark, as the running member has applied them.",
+            description = "Show every enrolled key and its high-water mark, as seen by this running member.",
             exitCodeList = {
                 ExitHelp.OK + "shown",
                 ExitHelp.WRONG_USAGE,
@@ -372,7 +378,7 @@ public final class StateCommand extends CommandGroup {
                 if (key.withoutStateFile() != null) {
                     out.println("taken over   without a state file: only RPC can confirm the mark");
                 }
-                out.println("reservations " + key.reservations() + " kept with their bytes");
+                out.println("reservations " + key.reservations() + " kept with their sign bytes");
                 if (key.guesses() != null) {
                     key.guesses()
                             .forEach(guess -> out.println("guessed      " + Text.mark(guess.at()) + " by member "
@@ -391,20 +397,21 @@ public final class StateCommand extends CommandGroup {
     @Command(
             name = "recover",
             description = {
-                "Enrol a lost cluster's keys in the new cluster, whose homes raftkms cluster recover created. Run it on the"
-                        + " new leader.",
-                "Every key starts paused and signs only above its floor; a sealed key stays sealed. If the command was"
-                        + " interrupted, run it again."
+                "Enroll the keys of a lost cluster in the new cluster that `raftkms cluster"
+                        + " recover` created. Run this command on the new leader.",
+                "Every key starts paused and signs only above the mark in the file. A sealed key"
+                        + " stays sealed. If the command was interrupted, run it again."
             },
             exitCodeList = {
-                ExitHelp.OK + "all keys of the file are enrolled",
+                ExitHelp.OK + "all keys in the file are enrolled",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.CONFIGURATION
-                        + "the configuration has errors, or lacks a key of the file: the others are enrolled",
+                        + "the configuration has errors, or a key in the file is not configured (the other"
+                        + " keys are enrolled)",
                 ExitHelp.FILE + "the file is missing or cannot be read",
-                ExitHelp.WRONG_PLACE + "the member is not running, or another one leads",
-                ExitHelp.FOREIGN + "the file belongs to another cluster",
-                ExitHelp.REFUSED + "the file was changed, or a key is enrolled with other values",
+                ExitHelp.WRONG_PLACE + "the member is not running, or another member is the leader",
+                ExitHelp.FOREIGN + "the file belongs to a different cluster",
+                ExitHelp.REFUSED + "the file was changed, or a key is enrolled with different values",
                 ExitHelp.NO_LEADER_IN_TIME
             })
     static final class StateRecoverCommand extends BaseCommand {
@@ -415,7 +422,7 @@ public final class StateCommand extends CommandGroup {
         @Mixin
         private ConfigurationOption config;
 
-        @Parameters(paramLabel = "FILE", description = "recovery.json, from beside the new homes.")
+        @Parameters(paramLabel = "FILE", description = "The recovery.json file, which is next to the new homes.")
         private Path file;
 
         @Mixin
@@ -451,12 +458,13 @@ public final class StateCommand extends CommandGroup {
                     .filter(chain ->
                             leftOut.stream().anyMatch(key -> key.chainId().equals(chain.id())))
                     .forEach(chain -> err().println(
-                                    chain.id() + " is defined, and needs only its key " + chain.publicKey()
+                                    chain.id() + " is defined, but its key " + chain.publicKey() + " is missing"
                                             + (chain.threshold() == null
                                                     ? ""
                                                     : ". If the key was reshared, use the threshold that `softsign show` prints for a share")
-                                            + ". Add --key with the key's backup to this command, then repeat state recover: raftkms chain add "
-                                            + chain.id() + " -c " + Text.shellWord(configuration.file())
+                                            + ". Run the following command with --key and the key's backup"
+                                            + " file, then repeat `state recover`: raftkms chain add " + chain.id()
+                                            + " -c " + Text.shellWord(configuration.file())
                                             + (chain.threshold() == null ? "" : " --threshold " + chain.threshold())));
             return (leftOut.isEmpty() && defined ? ExitCode.OK : ExitCode.CONFIGURATION).code();
         }
@@ -506,7 +514,7 @@ public final class StateCommand extends CommandGroup {
                                         + Text.mark(key.mark()) + " is signed"));
             }
             out.println(RecoveryRecord.WARNING);
-            out.println("When every old member is destroyed or fenced for good:");
+            out.println("After every old member is destroyed or permanently isolated, run:");
             report.keys().stream()
                     .filter(key -> "paused".equals(key.state()))
                     .map(RecoverReport.Key::chainId)
@@ -521,14 +529,14 @@ public final class StateCommand extends CommandGroup {
         @Spec(Spec.Target.MIXEE)
         private CommandSpec spec;
 
-        @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "The chain.")
+        @Option(names = "--chain-id", required = true, paramLabel = "ID", description = "Select the chain.")
         private String chainId;
 
         @Option(
                 names = "--public-key",
                 paramLabel = "KEY",
-                description = "Which key, where the chain has several, " + PublicKeyArgument.FORMS
-                        + "; `raftkms softsign show` prints it.")
+                description = "Select the key, " + PublicKeyArgument.FORMS
+                        + ", if the chain has several. `raftkms softsign show` prints the public key.")
         private String publicKey;
 
         /** For a command that names its key in another way. */
@@ -551,8 +559,8 @@ public final class StateCommand extends CommandGroup {
             if (!chains.contains(chainId)) {
                 throw new CommandException(
                         MessageCode.CHAIN_NOT_CONFIGURED,
-                        configuration.file() + " has no chain " + chainId + "; it has " + String.join(", ", chains)
-                                + Text.meant(chainId, chains));
+                        configuration.file() + " has no chain " + chainId + "; its chains are "
+                                + String.join(", ", chains) + Text.meant(chainId, chains));
             }
         }
 

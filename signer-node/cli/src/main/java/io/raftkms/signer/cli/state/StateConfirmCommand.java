@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
         description = {
             "Confirm the high-water mark of a key by reading the chain. This takes about two blocks, and works while the"
                     + " validator is jailed or its node asks only for nil votes.",
-            "A chain with rpc in its configuration does not need this command: the leader reads that chain by itself."
+            "A chain with rpc in its configuration does not need this command: the leader reads"
+                    + " that chain automatically."
         },
         exitCodeList = {
             ExitHelp.OK + "the mark is confirmed",
@@ -51,7 +52,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
     @Mixin
     private RpcCaOption rpcCa;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait at most about this long; 60 unless given.")
+    @Option(names = "--wait", paramLabel = "SECONDS", description = "Wait up to about this many seconds. Default: 60.")
     private int seconds = 60;
 
     StateConfirmCommand(Environment environment) {
@@ -60,7 +61,7 @@ final class StateConfirmCommand extends MemberCommand<ConfirmReport> {
 
     @Override
     protected void check(Configuration configuration) {
-        require(seconds >= 0, "--wait is 0 or more, not " + seconds);
+        require(seconds >= 0, "--wait must be 0 or more, not " + seconds);
         rpcCa.readFor(this, rpc);
         key.requireConfigured(configuration);
     }

@@ -45,9 +45,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "export",
         description = {
-            "Export what was signed. With --final, the key is first sealed for good: it can no longer sign here, and"
-                    + " another signer can continue from the file.",
-            "Without --final, only a bundle is written, which no signer accepts as a state file."
+            "Export the signing state. With --final, the key is first sealed permanently: it can"
+                    + " no longer sign in this cluster, and another signer can continue from the exported file.",
+            "Without --final, the command can write only a bundle. No signer accepts a bundle as a" + " state file."
         },
         exitCodeList = {
             ExitHelp.OK + "the file is written",
@@ -56,7 +56,7 @@ import picocli.CommandLine.Parameters;
             ExitHelp.FILE + "the output file exists or cannot be written",
             ExitHelp.KEY + "the key cannot sign now",
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-            ExitHelp.REFUSED + "the export is refused, or nobody confirmed that the key is to be sealed",
+            ExitHelp.REFUSED + "the export was refused, or sealing the key was not confirmed",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateExportCommand extends BaseCommand {
@@ -69,11 +69,13 @@ final class StateExportCommand extends BaseCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "filepv (CometBFT's priv_validator_state.json), amino (the same for gno.land), tmkms,"
-                    + " or bundle (signed, all keys); filepv with --final, else bundle.")
+            description = "Write this format: filepv (CometBFT's priv_validator_state.json), amino (the same for"
+                    + " gno.land), tmkms, or bundle (a signed record of all keys). Default: filepv with"
+                    + " --final, otherwise bundle.")
     private String format;
 
-    @Option(names = "--final", description = "First seal the key for good: it can no longer sign here.")
+    @Option(names = "--final", description =
+            "Seal the key permanently before the export. It can then no longer sign in this cluster.")
     private boolean last;
 
     @Option(names = "--yes", description = "Seal the key without asking.")
@@ -81,15 +83,15 @@ final class StateExportCommand extends BaseCommand {
 
     @Option(
             names = "--accept-unconfirmed",
-            description = "Export a mark that the chain has not confirmed. Give this only if you know that the key has"
-                    + " signed nothing above the mark.")
+            description = "Export a mark that the chain has not confirmed. Use this option only if you know that"
+                    + " the key has signed nothing above the mark.")
     private boolean acceptUnconfirmed;
 
     @Option(
             names = "--out",
             required = true,
             paramLabel = "FILE",
-            description = "Output file, created with mode 0600; must not exist.")
+            description = "Write to this file (mode 0600), which must not exist yet.")
     private Path out;
 
     @Mixin
@@ -161,7 +163,7 @@ final class StateExportCommand extends BaseCommand {
             return last ? ExportFormat.FILEPV : ExportFormat.BUNDLE;
         }
         ExportFormat form = ExportFormat.named(format)
-                .orElseThrow(() -> usage("--format is one of " + ExportFormat.names() + ", not " + format));
+                .orElseThrow(() -> usage("--format must be one of " + ExportFormat.names() + ", not " + format));
         if (form.readByOtherSigners() && !last) {
             throw new CommandException(
                     MessageCode.EXPORT_NOT_FINAL, "the key of chain " + key.chainId() + " can still sign here");
@@ -172,10 +174,11 @@ final class StateExportCommand extends BaseCommand {
     /** Checked before anything is sealed. */
     private static void requireNew(Path file) {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new CommandException(MessageCode.FILE_EXISTS, file + " exists and is not overwritten");
+            throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten");
         }
         if (file.getParent() == null || !Files.isWritable(file.getParent())) {
-            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file.getParent() + " is not a directory");
+            throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file.getParent()
+                    + " is not a writable directory");
         }
     }
 
@@ -188,30 +191,31 @@ final class StateExportCommand extends BaseCommand {
                         meant.isEmpty() || one.publicKey().equals(meant.get().publicKey()))
                 .filter(one ->
                         one.chainId().equals(key.chainId()) && one.state().equals("sealed"))
-                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at " + Text.mark(one.mark())
-                        + ": never give files from the same seal to two signers"));
+                .forEach(one -> say("warning: key " + one.address() + " is already sealed, at "
+                        + Text.mark(one.mark()) + ". Never give its exported state to more than one signer"));
         if (yes) {
             return;
         }
         TerminalQuestion question = new TerminalQuestion(MessageCode.EXPORT_NOT_CONFIRMED, "--yes");
         Console console = question.console();
         console.printf("Once it is sealed, the key of chain %s can no longer sign on any member.%n", key.chainId());
-        console.printf("To use it here again, you need the next signer's state file, from above the seal.%n");
-        question.require(key.chainId(), "Type the chain's id to continue: ", "the chain's id");
+        console.printf("To use the key here again, you need the next signer's state file, with a position above"
+                + " the sealed mark.%n");
+        question.require(key.chainId(), "Type the chain id to continue: ", "the chain id");
     }
 
     private void write(Path file, ExportReport report) {
         try {
             DurableFiles.create(file, report.content());
         } catch (FileAlreadyExistsException e) {
-            throw new CommandException(MessageCode.FILE_EXISTS, file + " exists and is not overwritten", e);
+            throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists and will not be overwritten", e);
         } catch (IOException e) {
             try {
                 Files.deleteIfExists(file);
             } catch (IOException stays) {
-                say("warning: " + file + " holds a part of the export: remove it");
+                say("warning: " + file + " contains an incomplete export: delete it");
             }
-            String then = report.sealed() ? "; the key is sealed, and the same command gives the file again" : "";
+            String then = report.sealed() ? "; the key is sealed. Run the same command again to write the file" : "";
             throw new CommandException(MessageCode.EXPORT_NOT_WRITTEN, file + ": " + Text.reason(e) + then, e);
         }
     }
@@ -229,8 +233,9 @@ final class StateExportCommand extends BaseCommand {
                         .filter(ExportFormat::isNodeFile)
                         .isPresent()) {
             to.println(
-                    "Replace the node's data/priv_validator_state.json with this file before the node gets the key: its own"
-                            + " file is outdated, and with that one it can double-sign.");
+                    "Replace the node's data/priv_validator_state.json with this file before the"
+                            + " node gets the key. The node's own state file is outdated. If the node starts"
+                            + " with that file, it can double-sign.");
         }
         if (report.note() != null) {
             to.println("note: " + report.note());
@@ -252,19 +257,21 @@ final class StateExportCommand extends BaseCommand {
     @Command(
             name = "verify",
             description =
-                    "Check a bundle of state export against the CA certificate of its cluster, and show what is in it. Works offline.",
+                    "Verify a bundle from `state export` against the cluster's CA certificate, and"
+                            + " show its contents. This command works offline.",
             exitCodeList = {
-                ExitHelp.OK + "a member of the cluster signed it, and nothing was changed",
+                ExitHelp.OK + "the bundle is intact, and was signed by a member of the cluster",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.FILE + "a file is missing or unreadable",
                 ExitHelp.TLS + "the CA certificate cannot be used",
-                ExitHelp.REFUSED + "it is not a bundle of this cluster, or it was changed"
+                ExitHelp.REFUSED + "the file is not a bundle of this cluster, or it was changed"
             })
     static final class StateVerifyCommand extends BaseCommand {
-        @Parameters(paramLabel = "BUNDLE", description = "File that state export --format bundle wrote.")
+        @Parameters(paramLabel = "BUNDLE", description = "The file written by `state export --format bundle`.")
         private Path bundle;
 
-        @Option(names = "--ca", required = true, paramLabel = "CA.pem", description = "The cluster's CA certificate.")
+        @Option(names = "--ca", required = true, paramLabel = "CA.pem", description =
+                "Verify against this CA certificate.")
         private Path ca;
 
         @Mixin
@@ -310,8 +317,8 @@ final class StateExportCommand extends BaseCommand {
         }
 
         private static void print(Verified bundle, PrintWriter out) {
-            out.println("bundle of member " + bundle.member() + " of cluster " + bundle.clusterId() + ", made at "
-                    + bundle.madeAt());
+            out.println("bundle of member " + bundle.member() + " of cluster " + bundle.clusterId()
+                    + ", created at " + bundle.madeAt());
             out.println("ledger at index " + bundle.index() + ", hash " + bundle.ledgerHash());
             for (Bundle.Key key : bundle.keys()) {
                 out.println("chain " + key.chainId() + ", key " + key.address() + ", mark " + key.mark() + ": "

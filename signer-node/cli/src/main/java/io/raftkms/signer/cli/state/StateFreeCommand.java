@@ -22,18 +22,19 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "free",
         description = {
-            "Let the key sign another vote where a member had guessed one and then died. Needed only if the whole chain"
-                    + " waits for this vote: otherwise the validator just misses it.",
-            "The member usually returns the guess by itself when it runs again. If it does not, run this command on that"
-                    + " member while it leads. Then restart the validator node, so that it asks again."
+            "Release a vote that a member guessed before it failed, so that the key can sign a"
+                    + " different vote at that position. You need this command only if the whole chain is"
+                    + " waiting for that vote. Otherwise the validator just misses the vote.",
+            "The member usually releases the guess automatically when it restarts. If it does not,"
+                    + " run this command on that member while it is the leader. Then restart the validator"
+                    + " node, so that it repeats its request."
         },
         exitCodeList = {
             ExitHelp.OK + "no guessed vote is left",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED
-                    + "it is not certain that the vote was not signed, or not confirmed, or another member leads",
+            ExitHelp.REFUSED + "the vote may have been signed, you did not confirm, or another member is the leader",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateFreeCommand extends MemberCommand<FreeReport> {
@@ -60,8 +61,10 @@ final class StateFreeCommand extends MemberCommand<FreeReport> {
             TerminalQuestion question = new TerminalQuestion(MessageCode.FREE_REFUSED, null);
             Console console = question.console();
             console.printf(
-                    "If this member's disk was ever restored from a backup, or copied, the key can sign twice.%n");
-            question.require("never", "Type \"never\" if neither was done since the member died: ", "\"never\"");
+                    "If this member's disk was ever restored from a backup, or copied, the key can"
+                            + " double-sign.%n");
+            question.require("never",
+                    "Type \"never\" if the disk was neither restored nor copied since the member failed: ", "\"never\"");
         }
         return connection.call(AdminRoute.FREE, new FreeRequest(key.chainId(), key.publicKey()));
     }
@@ -73,6 +76,6 @@ final class StateFreeCommand extends MemberCommand<FreeReport> {
         }
         report.freed()
                 .forEach(at -> out.println(
-                        "any vote can be signed again at " + Text.mark(at) + "; now restart the validator node"));
+                        "released the guessed vote at " + Text.mark(at) + "; now restart the validator node"));
     }
 }

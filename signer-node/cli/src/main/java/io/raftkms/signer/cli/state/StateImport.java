@@ -132,7 +132,7 @@ public final class StateImport {
         // A copy of a file looks new, but the signature in it does not.
         age.filter(time -> time.compareTo(OLD) > 0)
                 .ifPresent(time -> say.accept("warning: the last signature in the file is " + text(time)
-                        + " old. If the key has signed since, do not import the file, but run "
+                        + " old. If the key has signed since then, do not import the file. Instead, run "
                         + FirstMarks.WITHOUT_STATE_FILE));
         boolean shown = confirm(plan, file, age, choices);
         watch.watch(key.chainId(), ConsensusPublicKey.ofHex(plan.publicKey()));
@@ -157,7 +157,7 @@ public final class StateImport {
             // Right above a first mark the key signs at once.
             if (plan.action().equals(EnrolmentReport.ENROL) && !plan.already()) {
                 chain.requireNoVoteAbove(
-                        mark, address, false, vote -> "copy the state file that the last one wrote, and import that");
+                        mark, address, false, vote -> "import the state file of the signer that signed last");
             }
             return connection.onLeader(AdminRoute.IMPORT, request, there);
         }
@@ -209,7 +209,7 @@ public final class StateImport {
 
     /** For a file that does not say when its signer signed last. A copy can be younger than that. */
     private String changed(Path file) {
-        String without = ", without the time of its last signature";
+        String without = " (the time of its last signature is unknown)";
         try {
             Instant changed = Files.getLastModifiedTime(file).toInstant();
             return "last changed "
@@ -236,8 +236,8 @@ public final class StateImport {
         TerminalQuestion question = new TerminalQuestion(MessageCode.NOT_CONFIRMED, "--old-signer-stopped");
         Console console = question.console();
         console.printf("%s%n", sentence);
-        console.printf("If two signers use one key, they can sign twice, and the validator is slashed.%n");
-        question.require("stopped", "Type \"stopped\" if the old signer is stopped for good: ", "\"stopped\"");
+        console.printf("If two signers use one key, they can double-sign, and the validator is slashed.%n");
+        question.require("stopped", "Type \"stopped\" if the old signer is permanently stopped: ", "\"stopped\"");
     }
 
     /** The time since the last signature in the file; empty if the file does not contain it, or the vote has no time. */

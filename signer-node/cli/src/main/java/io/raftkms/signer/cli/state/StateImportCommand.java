@@ -28,19 +28,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "import",
         description = {
-            "Enrol the chain's key from the state file of the signer that had it: CometBFT's priv_validator_state.json,"
-                    + " tmkms' or Horcrux'.",
-            "If the file proves the last signature, it can be repeated; otherwise only its position is kept."
+            "Enroll a chain's key from the state file of its previous signer: CometBFT"
+                    + " (priv_validator_state.json), tmkms or Horcrux.",
+            "If the file contains a valid last signature, the cluster can repeat that signature."
+                    + " Otherwise only the position is imported."
         },
         exitCodeList = {
-            ExitHelp.OK + "the key is enrolled, or --dry-run showed what would be",
+            ExitHelp.OK + "the key is enrolled, or the dry run succeeded",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.FILE + "the file is missing or unreadable",
-            ExitHelp.WRONG_PLACE + "the member is not running, or the key is sealed and another member leads",
-            ExitHelp.REFUSED
-                    + "the file or the enrolment is refused, nobody confirmed that the old signer is stopped, or it still"
-                    + " signs",
+            ExitHelp.WRONG_PLACE
+                    + "the member is not running, or the key is sealed and another member is the leader",
+            ExitHelp.REFUSED + "the file or the enrollment was refused, you did not confirm that the old signer is"
+                    + " stopped, or the old signer still signs",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateImportCommand extends BaseCommand {
@@ -52,20 +53,22 @@ final class StateImportCommand extends BaseCommand {
 
     @Option(
             names = "--old-signer-stopped",
-            description = "Confirms that the previous signer of this key is stopped for good.")
+            description = "Confirm that the previous signer of this key is permanently stopped.")
     private boolean oldSignerStopped;
 
     @Option(
             names = "--raise",
-            description = "Raise the high-water mark of a key that is already enrolled to the file's position.")
+            description = "If the key is already enrolled, raise its high-water mark to the position in the file.")
     private boolean raise;
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Unseal a key from its own exported file; confirms that no other signer ever had it.")
+            description = "Unseal a key with the file that this cluster exported, and confirm that no other"
+                    + " signer ever had the key.")
     private boolean neverUsedElsewhere;
 
-    @Option(names = "--dry-run", description = "Only show what would be done; works on any member.")
+    @Option(names = "--dry-run", description =
+            "Show what would be done, but change nothing. This works on any member.")
     private boolean dryRun;
 
     @Mixin
@@ -78,8 +81,8 @@ final class StateImportCommand extends BaseCommand {
             paramLabel = "STATE.json",
             arity = "1..*",
             description =
-                    "The old signer's state file, copied after it was stopped. Of Horcrux, give both files of every"
-                            + " cosigner: the highest is imported.")
+                    "The old signer's state file, copied after that signer was stopped. For"
+                            + " Horcrux, give both files of every cosigner: the highest position is imported.")
     private List<Path> given;
 
     @Mixin
@@ -94,7 +97,8 @@ final class StateImportCommand extends BaseCommand {
         watch.check(this);
         require(
                 !watch.watches() || !raise,
-                "--raise cannot be combined with a watch: a key that already signs here appears in every block");
+                "--raise cannot be combined with --watch-blocks: a key that already signs here"
+                        + " appears in every block");
         ConfigurationReading.Valid read = config.load();
         List<Path> files = given.stream().map(environment::path).toList();
         try (MemberConnection connection = new MemberConnection(read.configuration(), err())) {
@@ -135,10 +139,9 @@ final class StateImportCommand extends BaseCommand {
             say(
                     answer.confirmed()
                             ? "The chain has confirmed the mark."
-                            : "The leader confirms the mark next: " + answer.waiting());
+                            : "The leader is waiting to confirm the mark: " + answer.waiting());
         } catch (CommandException refused) {
-            say("note: --rpc does not confirm the mark: "
-                    + refused.failures().get(0).detail());
+            say("note: the mark cannot be confirmed through --rpc: " + refused.failures().get(0).detail());
         }
         return report;
     }

@@ -29,15 +29,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "inspect",
         description = {
-            "Show what a data directory holds: identity, starts, marks, newest snapshot, vote. Works offline, on a copy"
-                    + " too, and changes nothing.",
+            "Show the contents of a data directory: identity, starts, marks, latest snapshot and"
+                    + " Raft vote. This command changes nothing. It works offline, and also on a copy.",
             "In the directory of a running member, a file that is being written can look damaged."
         },
         exitCodeList = {
-            ExitHelp.OK + "shown, and all of it can be read",
+            ExitHelp.OK + "all files are intact",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FILE + "there is no data directory, or it cannot be read",
-            ExitHelp.STATE + "shown, and something in it is damaged"
+            ExitHelp.STATE + "a file is damaged"
         })
 public final class StateInspectCommand extends BaseCommand {
     @Parameters(paramLabel = "DATA_DIR", description = "A member's data directory, or a copy.")
@@ -60,7 +60,7 @@ public final class StateInspectCommand extends BaseCommand {
             throw new CommandException(MessageCode.NOT_A_DATA_DIRECTORY, at + " cannot be read: " + Text.reason(e), e);
         }
         if (!found.isDataDirectory()) {
-            throw new CommandException(MessageCode.NOT_A_DATA_DIRECTORY, at + " contains no files of a member");
+            throw new CommandException(MessageCode.NOT_A_DATA_DIRECTORY, at + " contains no member data");
         }
         result.print(StateReport.of(found), out -> print(found, out));
         found.damages().forEach(damage -> err().println(MessageCode.DATA_DAMAGED.code() + " " + damage));
@@ -70,7 +70,7 @@ public final class StateInspectCommand extends BaseCommand {
     private static void print(StateInspection found, PrintWriter out) {
         out.println("directory    " + found.directory());
         out.println("in use       "
-                + found.holder().map(pid -> "by process " + pid).orElse("not as far as this system shows"));
+                + found.holder().map(pid -> "by process " + pid).orElse("not by any visible process"));
         print(
                 "identity",
                 found.identity(),

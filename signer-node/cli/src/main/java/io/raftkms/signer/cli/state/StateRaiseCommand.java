@@ -36,15 +36,16 @@ import picocli.CommandLine.Option;
         description = {
             "Raise the high-water mark of an enrolled key: it then signs nothing new at or below the mark. Earlier"
                     + " signatures are not forgotten.",
-            "With --chain-waits and without --height, find the height at which the chain is halted, show it, and ask."
+            "With --chain-waits and without --height, the command detects the height at which the"
+                    + " chain is halted, and asks you to confirm it."
         },
         exitCodeList = {
             ExitHelp.OK + "the high-water mark is set",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION_OR_CHAIN,
             ExitHelp.NOT_RUNNING_OR_OLD_LEADER,
-            ExitHelp.REFUSED
-                    + "the high-water mark is already higher, the key is sealed or not enrolled, or the chain does not wait",
+            ExitHelp.REFUSED + "the high-water mark is already higher, the key is sealed or not enrolled, or the"
+                    + " chain is not halted at that height",
             ExitHelp.NO_LEADER_IN_TIME
         })
 final class StateRaiseCommand extends MemberCommand<MarkReport> {
@@ -54,13 +55,14 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Option(
             names = "--height",
             paramLabel = "H",
-            description = "New high-water mark: the end of this height, or the given --round and --step.")
+            description = "Set the high-water mark to the end of this height, or to --round and --step within it.")
     private Long height;
 
-    @Option(names = "--round", paramLabel = "R", description = "Round within the height, with --step.")
+    @Option(names = "--round", paramLabel = "R", description = "Set the round of the mark. Requires --step.")
     private Integer round;
 
-    @Option(names = "--step", paramLabel = "STEP", description = "proposal, prevote or precommit, with --round.")
+    @Option(names = "--step", paramLabel = "STEP", description =
+            "Set the step of the mark: proposal, prevote or precommit. Requires --round.")
     private String step;
 
     @Mixin
@@ -82,7 +84,7 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     @Override
     protected void check(Configuration configuration) {
         require(height != null || chainWaits.given(), "give --height, or --chain-waits if the chain is halted");
-        require((round == null) == (step == null), "--round and --step go together");
+        require((round == null) == (step == null), "--round and --step must be used together");
         require(round == null || height != null, "--round and --step need --height");
         rpcCa.readFor(this, rpc);
         key.requireConfigured(configuration);
@@ -148,8 +150,8 @@ final class StateRaiseCommand extends MemberCommand<MarkReport> {
     }
 
     private CommandException noHeight() {
-        return WaitingChain.notWaiting("nothing shows that chain " + key.chainId()
-                + " is halted: no request of its node was refused, and no RPC address shows a halt");
+        return WaitingChain.notWaiting("there is no sign that chain " + key.chainId()
+                + " is halted: no request from its node was refused, and no RPC address shows a halt");
     }
 
     @Override

@@ -99,11 +99,12 @@ final class WaitingChain {
         TerminalQuestion question = new TerminalQuestion(MessageCode.HALT_NOT_CONFIRMED, "--yes");
         question.console()
                 .printf(
-                        "If the chain is past height %d, or another signer has signed there, the key can sign twice.%n",
+                        "If the chain is past height %d, or another signer has signed there, the"
+                                + " key can double-sign.%n",
                         height);
         question.require(
                 String.valueOf(height),
-                "Check the height in a block explorer, and type it if the chain waits there: ",
+                "Check the height in a block explorer, and type it if the chain is halted at that" + " height: ",
                 "the height " + height);
     }
 
@@ -123,21 +124,23 @@ final class WaitingChain {
         }
         if (newest.get() >= height) {
             throw notWaiting(
-                    "chain " + key.chainId() + " does not wait at height " + height + ": it has block " + newest.get());
+                    "chain " + key.chainId() + " is not halted at height " + height + ": it already has block "
+                            + newest.get());
         }
         chain.haltedUpTo(floor.height())
                 .filter(halted -> halted.isClosedBy(floor))
                 .ifPresent(halted -> {
-                    throw notWaiting("chain " + key.chainId() + " does not wait at height " + height
-                            + ": it is halted at " + halted.waitsAt() + ", where the key could then never vote");
+                    throw notWaiting("chain " + key.chainId() + " is not halted at height " + height + ", but at "
+                            + halted.waitsAt() + ". With this mark, the key could never vote there");
                 });
         chain.requireNoVoteAbove(
                 Collections.max(List.of(floor, mark)),
                 address,
                 true,
                 last ->
-                        "import the state file that the last one wrote, with --chain-waits. If that file is lost, the key"
-                                + " is enrolled, and that vote was the last one: "
+                        "import the state file of the signer that signed last, with --chain-waits."
+                                + " If that file is lost, make sure that the key is enrolled and that this"
+                                + " vote was its last. Then run: "
                                 + line(Text.shellWord(connection.configuration().file()), last));
     }
 

@@ -24,17 +24,19 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show the cluster as one running member sees it; any member will do.",
-            "The first line is READY if the cluster is healthy and any chain can sign, else NOT READY with the cause and"
-                    + " the next command. The second line says how many chains sign, and the third whether the cluster is"
-                    + " healthy. Each chain has a line with its state and, if it does not sign, the cause and what to do."
+            "Show the status of the cluster. Run this command on any running member.",
+            "The first line is READY if the cluster is healthy and at least one chain can sign."
+                    + " Otherwise it is NOT READY, with the cause and the command to run next. The second"
+                    + " line says how many chains sign, and the third whether the cluster is healthy. Each"
+                    + " chain has a line with its state and, if it does not sign, the cause and what to do."
         },
         exitCodeList = {
-            ExitHelp.OK + "shown, whether ready or not; with --health: healthy; with --chain-id: the chain signs",
-            ExitHelp.USAGE + "wrong options or arguments, or an unknown chain",
+            ExitHelp.OK + "the status was shown, ready or not; with --health: the cluster is healthy; with"
+                    + " --chain-id: the chain signs",
+            ExitHelp.USAGE + "invalid options or arguments, or an unknown chain",
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING,
-            ExitHelp.FOUND + "with --health: not healthy; with --chain-id: the chain does not sign"
+            ExitHelp.FOUND + "with --health: the cluster is not healthy; with --chain-id: the chain does not sign"
         })
 public final class ClusterStatusCommand extends BaseCommand {
     @Spec

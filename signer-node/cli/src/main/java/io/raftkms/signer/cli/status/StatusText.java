@@ -106,7 +106,8 @@ final class StatusText {
         for (UnusedKey key : report.unusedKeys()) {
             lines.add(
                     "UNUSED: key " + key.address() + " is enrolled on chain " + key.chainId()
-                            + ", and no member that answers has it. If the chain has ended or has a new id, retire the key there:");
+                            + ", but no reachable member has it. If the chain has ended or has a new id,"
+                            + " retire the key on that chain:");
             lines.add("  " + key.retirement("FILE"));
         }
         return lines;
@@ -238,7 +239,7 @@ final class StatusText {
                                 + one.right() + " right, " + one.late() + " late, " + one.wrong() + " wrong"));
             }
             if (place.neverLeader()) {
-                lines.add(name + " leads only if no other member can: never_leader in its raftkms.toml");
+                lines.add(name + " leads only if no other member can: never_leader is set in its raftkms.toml");
             }
         });
         Map<String, List<String>> sites = new TreeMap<>();
@@ -248,6 +249,6 @@ final class StatusText {
             }
         });
         sites.forEach((site, names) -> lines.add("site " + site + ": " + String.join(", ", names)));
-        places.forEach((name, place) -> place.drift().forEach(one -> lines.add("on " + name + ": " + one)));
+        places.forEach((name, place) -> place.drift().forEach(one -> lines.add("run on " + name + ": " + one)));
     }
 }

@@ -19,16 +19,17 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "top",
         description = {
-            "Watch the cluster as one running member sees it, refreshed each second, until Ctrl-C.",
-            "It begins with SIGNING or NOT SIGNING. The chains follow, those that do not sign first. If the output is no"
-                    + " terminal, it prints one page and exits."
+            "Watch the cluster from a running member. The screen is refreshed every second until"
+                    + " you press Ctrl-C.",
+            "The first line is SIGNING or NOT SIGNING. Chains that do not sign are listed first."
+                    + " If the output is not a terminal, the command prints one page and exits."
         },
         exitCodeList = {
             ExitHelp.OK + "one page was printed",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.NOT_RUNNING,
-            "130:ended by Ctrl-C"
+            "130:interrupted by Ctrl-C"
         })
 public final class TopCommand extends BaseCommand {
     @Mixin

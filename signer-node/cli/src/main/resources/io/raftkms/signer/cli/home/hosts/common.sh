@@ -67,15 +67,15 @@ while read -r word first second rest || [ -n "$word" ]; do
         fail "hosts.txt: expected 'member NAME HOST', found: $word $first $second $rest"
       [ -z "${host_of[$first]:-}" ] || fail "hosts.txt names member $first twice"
       [ -z "${member_on[$second]:-}" ] ||
-        fail "hosts.txt has members ${member_on[$second]} and $first on $second: these scripts serve one member on each host"
+        fail "hosts.txt lists members ${member_on[$second]} and $first on $second: these scripts support only one member per host"
       members+=("$first")
       host_of[$first]=$second
       member_on[$second]=$first
       ;;
-    *) fail "hosts.txt: a line begins with cluster, ca, member or relay, not with $word" ;;
+    *) fail "hosts.txt: a line must begin with cluster, ca, member or relay, not with $word" ;;
   esac
 done <hosts.txt
-[[ -n $cluster && -n $fingerprint && ${#members[@]} -gt 0 ]] || fail "hosts.txt needs the lines cluster, ca and member"
+[[ -n $cluster && -n $fingerprint && ${#members[@]} -gt 0 ]] || fail "hosts.txt must contain a cluster line, a ca line and at least one member line"
 for host in "${new_relays[@]}"; do
   [[ " ${relays[*]} " = *" $host "* ]] || relays+=("$host")
 done
@@ -86,7 +86,7 @@ remember_relay() {
 }
 
 # feed HOST NAME STEP [ARGUMENT...]: runs a step of on-host.sh as root there, for a member or for ":relay". The step reads this
-# function's input. The call stands in braces, so that the host runs nothing of a script that was cut off.
+# function's input. The call is in braces, so that the host does not run a truncated script.
 feed() {
   local host=$1
   shift
@@ -97,7 +97,7 @@ feed() {
   return "${PIPESTATUS[1]}"
 }
 
-# The same for a step without input.
+# Like feed, for a step without input.
 ask() { feed "$@" </dev/null; }
 
 changed() {
@@ -105,5 +105,5 @@ changed() {
   say "$*"
 }
 
-# The last line, which the Ansible role reads.
+# Prints the last line, which the Ansible role reads.
 finish() { say "$changes ${check:+planned }changes. $*"; }

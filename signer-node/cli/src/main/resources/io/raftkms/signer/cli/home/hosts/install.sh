@@ -1,44 +1,45 @@
 #!/usr/bin/env bash
 # Usage: install.sh [--relay HOST]... [--check] [--wait SECONDS] [PACKAGE]
 #
-# Moves each member's home from this directory to its host in hosts.txt, checks it there, and starts it as a service.
-# A home leaves this directory once, and only while no member has started. After an interruption run the same line again.
+# Move each member's home from this directory to its host in hosts.txt, check it there, and start it as a service.
+# Each home is sent only once, and only before any member has started. After an interruption, run the same command again.
 #
-#   PACKAGE          a .deb or .tar.gz of raftkms, for hosts on which raftkms has not run yet; without it, raftkms must be installed
-#   --relay HOST     also install and start the relay on this host of a validator node
-#   --check          look at the hosts and say what would be done
-#   --wait SECONDS   how long the members may take to elect a leader: 120
+#   PACKAGE          install this .deb or .tar.gz on hosts where raftkms has not run yet; omit it if raftkms is installed
+#   --relay HOST     also install and start the relay on this validator node host
+#   --check          check the hosts and show the planned changes
+#   --wait SECONDS   wait this long for the members to elect a leader (default: 120)
 #
-# You must be root on the hosts, or have sudo without a password. RAFTKMS_SSH replaces ssh: RAFTKMS_SSH='ssh -l admin'.
-# Exit codes: 0 all members run; 1 refused or failed; 2 wrong arguments.
+# You must be root on the hosts, or have sudo without a password.
+# To change the ssh command, set RAFTKMS_SSH, for example RAFTKMS_SSH='ssh -l admin'.
+# Exit codes: 0 all members are running; 1 refused or failed; 2 invalid arguments.
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
 
 replace='never copy or restore its home again: replace the member (raftkms cluster replace)'
-anew='make a new cluster with raftkms cluster init'
+anew='create a new cluster with raftkms cluster init'
 
-# Every host must answer before anything changes: the silent one may be the only one that knows that the cluster has run.
+# Every host must answer before anything changes: an unreachable host may hold the only evidence that the cluster has run.
 declare -A state=()
 started='' formed=''
 for name in "${members[@]}"; do
-  state[$name]=$(ask "${host_of[$name]}" "$name" look) || fail "cannot look at member $name on ${host_of[$name]}. Nothing was changed."
+  state[$name]=$(ask "${host_of[$name]}" "$name" look) || fail "cannot check member $name on ${host_of[$name]}. Nothing was changed."
   case ${state[$name]} in
     empty | staged | placed | occupied) ;;
     started) started=$name ;;
     formed) started=$name formed=$name ;;
-    *) fail "${host_of[$name]} gave an unknown answer; does its login shell print something? ${state[$name]}" ;;
+    *) fail "${host_of[$name]} gave an unexpected answer; does its login shell print something? ${state[$name]}" ;;
   esac
 done
 
-# NAME.sent is the identity file of a home that has left: without it the original cannot start, wherever it is copied.
+# NAME.sent is the identity file of a home that was sent. Without that file, neither the original nor a copy of it can start.
 to_send=() to_start=()
 for name in "${members[@]}"; do
   where="member $name on ${host_of[$name]}"
   case ${state[$name]} in
     started | formed) continue ;;
     occupied)
-      fail "$where: /var/lib/raftkms has files, but not the identity of $name in $cluster. Nothing was changed." \
+      fail "$where: /var/lib/raftkms contains files, but not the identity of $name in $cluster. Nothing was changed." \
         "If a volume is not mounted, mount it. If the member lost its data, $replace."
       ;;
   esac
@@ -46,10 +47,10 @@ for name in "${members[@]}"; do
   [ -z "$formed" ] || fail "$where has no data, but member $formed shows that the cluster has run. Nothing was changed." \
     "If a volume is not mounted, mount it. Otherwise $replace."
   if [ "${state[$name]}" = empty ] && [ -e "./$name.sent" ]; then
-    fail "$where: its home was sent before and is gone. Nothing was changed. If a volume is not mounted, mount it." \
-      "If the cluster never signed, $anew. If it did, follow docs/disaster-recovery.md."
+    fail "$where: its home was already sent, but is missing on the host. Nothing was changed. If a volume is not mounted, mount it." \
+      "If the cluster never signed, $anew. If it did, follow docs/operate/recovery/README.md."
   elif [ "${state[$name]}" != placed ] && [ ! -e "./$name.sent" ]; then
-    [ -z "$started" ] || fail "$where has no home, and member $started has started: homes are sent only before that. Nothing was changed."
+    [ -z "$started" ] || fail "$where has no home, but member $started has already started. Homes can be sent only before any member starts. Nothing was changed."
     [ -f "./$name/data/identity.json" ] || fail "$PWD/$name/data/identity.json is missing: $anew."
     [ "$(ls -A "./$name/data")" = identity.json ] || fail "$PWD/$name has been started here, so it must not be copied: $anew."
     to_send+=("$name")
@@ -59,12 +60,12 @@ done
 
 relays_to_start=()
 for host in "${relays[@]}"; do
-  found=$(ask "$host" :relay look) || fail "cannot look at the relay on $host. Nothing was changed."
+  found=$(ask "$host" :relay look) || fail "cannot check the relay on $host. Nothing was changed."
   case $found in
     started) continue ;;
-    empty | staged) [ -f relay/relay.toml ] || fail "$PWD/relay/relay.toml is missing; raftkms cluster relay add makes a relay's home" ;;
+    empty | staged) [ -f relay/relay.toml ] || fail "$PWD/relay/relay.toml is missing; create the relay's home with raftkms cluster relay add" ;;
     placed) ;;
-    *) fail "the relay on $host: /var/lib/raftkms-relay has files, but no relay of $cluster. Nothing was changed." ;;
+    *) fail "the relay on $host: /var/lib/raftkms-relay contains files, but is not the home of a relay of $cluster. Nothing was changed." ;;
   esac
   relays_to_start+=("$host")
 done
@@ -87,20 +88,20 @@ stage() { # HOST NAME DIRECTORY
 }
 
 for name in "${to_start[@]}"; do
-  version=$(install_program "${host_of[$name]}" "$name") || fail "no program for member $name on ${host_of[$name]}"
+  version=$(install_program "${host_of[$name]}" "$name") || fail "cannot set up raftkms for member $name on ${host_of[$name]}"
   say "member $name on ${host_of[$name]}: $version"
 done
 for name in "${to_send[@]}"; do
-  stage "${host_of[$name]}" "$name" "./$name" || fail "member $name on ${host_of[$name]}: correct this and run the same line again"
-  say "member $name: copied; its files and the CA's fingerprint are right"
+  stage "${host_of[$name]}" "$name" "./$name" || fail "member $name on ${host_of[$name]}: fix the error and run the same command again"
+  say "member $name: copied; its files and the CA's fingerprint are verified"
 done
-# From here on a copy can start, so the originals are spent first, and on disk. Homes that were copied by hand are spent, too.
+# After this point a copy can start, so disable the originals first, and fsync. This includes homes that were copied by hand.
 for name in "${members[@]}"; do
   [ ! -f "./$name/data/identity.json" ] || [ -e "./$name/data/run.json" ] || mv "./$name/data/identity.json" "./$name.sent"
 done
 sync -f .
 for name in "${to_start[@]}"; do
-  ask "${host_of[$name]}" "$name" place "$fingerprint" || fail "member $name on ${host_of[$name]}: correct this there and run the same line again"
+  ask "${host_of[$name]}" "$name" place "$fingerprint" || fail "member $name on ${host_of[$name]}: fix the error on that host and run the same command again"
 done
 for name in "${to_start[@]}"; do
   ask "${host_of[$name]}" "$name" start || fail "member $name on ${host_of[$name]} did not start"
@@ -110,7 +111,7 @@ done
 verdict=READY
 for name in "${members[@]}"; do
   said=$(ask "${host_of[$name]}" "$name" await_leader "$patience") || fail "member $name on ${host_of[$name]} is not in service"
-  say "member $name: runs and knows the leader"
+  say "member $name: is running and knows the leader"
   # One member can lack a key while the others are READY.
   [ "$said" = READY ] || verdict=$said
 done
@@ -119,12 +120,12 @@ for host in "${relays_to_start[@]}"; do
   if ! { version=$(install_program "$host" :relay) &&
     { [ "$(ask "$host" :relay look)" = placed ] || stage "$host" :relay relay; } &&
     ask "$host" :relay place "$fingerprint" && ask "$host" :relay start; }; then
-    fail "the members run, but the relay on $host does not: correct this and run the same line again"
+    fail "the members are running, but the relay on $host is not: fix the error and run the same command again"
   fi
   changed "relay on $host: started, $version"
 done
 for host in "${relays[@]}"; do remember_relay "$host"; done
 if [ ${#relays[@]} -eq 0 ] && [ -f relay/relay.toml ]; then
-  say "The relay is not installed yet: $0 --relay HOST${package:+ PACKAGE}"
+  say "The relay is not installed yet. To install it, run:$0 --relay HOST${package:+ PACKAGE}"
 fi
 finish "$verdict"

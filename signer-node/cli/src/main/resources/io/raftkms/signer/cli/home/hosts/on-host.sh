@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # The steps that install.sh and upgrade.sh run on a host, as root. They send this file over SSH, followed by a call of main and the
-# step's input. Every step can be cut off and repeated.
+# step's input. Every step can be interrupted and repeated.
 set -euo pipefail
 shopt -s inherit_errexit
 
@@ -12,18 +12,18 @@ main() { # CLUSTER NAME STEP [ARGUMENT...]
   else
     unit=raftkms home=/var/lib/raftkms config=raftkms.toml last=data
   fi
-  # Inside the home, because the home may be a volume of its own.
+  # Inside the home, because the home may be a separate volume.
   incoming=$home/.incoming-${name#:}
   notes=/run/raftkms-hosts
   export LC_ALL=C PATH=/usr/sbin:/usr/bin:/sbin:/bin
   cd /
   umask 022
-  # A step whose connection is lost runs to its end, and the next one waits for it.
+  # A step runs to completion even if its connection is lost, and the next step waits for it.
   trap '' HUP PIPE
-  [ -d /run/systemd/system ] || fail "systemd does not run here"
+  [ -d /run/systemd/system ] || fail "systemd is not running on this host"
   mkdir -p "$notes"
   exec 9>"$notes/lock"
-  flock -w 300 9 || fail "another install.sh or upgrade.sh is at work here"
+  flock -w 300 9 || fail "another install.sh or upgrade.sh is running on this host"
   "$@"
 }
 
@@ -48,7 +48,7 @@ version() { raftkms version | sed -n 1p; }
 status() { raftkms cluster status -c "$home/$config"; }
 
 # Prints HEALTHY, or why the cluster is not healthy; reads the output of `cluster status`. An older raftkms has no line about
-# health. Its first line tells: it names the state of a single chain only if the cluster itself is in order.
+# health, so its first line is used: that line names the state of a chain only if the cluster itself is healthy.
 health() {
   awk 'NR == 1 { first = $0 } NR == 3 && /^(NOT )?HEALTHY/ { own = $0 }
     END {
@@ -72,12 +72,13 @@ running() { systemctl -q is-active "$unit"; }
 
 fail_with_log() {
   journalctl -u "$unit" -n 8 --no-pager -o cat >&2 || true
-  fail "$* See journalctl -u $unit, and docs/messages.md for its code."
+  fail "$* See journalctl -u $unit, and look up the RK code in docs/reference/messages.md."
 }
 
 # ---- homes ----
 
-# empty; staged: a copy that cannot start is here; placed: it can; started; formed: Raft has begun; occupied: anything else.
+# Prints the state of the home: empty, staged (copied, but cannot start), placed (can start), started,
+# formed (Raft has begun), or occupied (anything else).
 look() {
   if [ -e "$incoming/$last" ] && [ ! -e "$home/$last" ]; then
     echo staged
@@ -96,7 +97,7 @@ look() {
   fi
 }
 
-# What is in the home apart from this member's copy. A directory that cannot be listed is not empty.
+# Lists the home's contents, except this member's copy. A directory that cannot be listed counts as not empty.
 others() {
   find "$home/" -mindepth 1 -maxdepth 1 ! -name lost+found ! -path "$incoming" ! -path "$incoming.partial" || echo unknown
 }
@@ -112,7 +113,7 @@ stage() { # SUM-OF-FILES FINGERPRINT; reads a tar archive of the home
   [ -z "$(others)" ] || fail "$home is not empty: $(others | xargs)"
   rm -rf "$incoming.partial"
   [ ! -e "$incoming" ] || { mv -T "$incoming" "$incoming.partial" && rm -rf "$incoming.partial"; }
-  # A copy that fails a check contains the key, so it does not stay.
+  # A copy that fails a check contains the key, so delete it.
   trap 'rm -rf "$incoming.partial"' EXIT
   mkdir -m 700 "$incoming.partial"
   tar -C "$incoming.partial" --no-same-owner -xf -
@@ -130,19 +131,19 @@ stage() { # SUM-OF-FILES FINGERPRINT; reads a tar archive of the home
   sync -f "$home"
 }
 
-# Moves the staged files into the home. What lets it start comes last, and nothing is replaced.
+# Moves the staged files into the home. The entry that allows a start is moved last, and nothing is replaced.
 place() { # FINGERPRINT
   local file said
   if [ "$(look)" = staged ]; then
     if [ -d "$incoming/tls" ]; then require_authority "$incoming" "$1"; else require_authority "$home" "$1"; fi
     while IFS= read -r -d '' file; do
-      [ ! -e "$home/$file" ] || fail "$home/$file exists already"
+      [ ! -e "$home/$file" ] || fail "$home/$file already exists"
       mv -nT "$incoming/$file" "$home/$file"
     done < <(find "$incoming" -mindepth 1 -maxdepth 1 ! -name "$last" -printf '%f\0' && printf '%s\0' "$last")
     sync -f "$home"
   fi
   [ ! -d "$incoming" ] || rmdir "$incoming"
-  [ "$(look)" = placed ] || fail "$home is $(look), which was not expected"
+  [ "$(look)" = placed ] || fail "$home is in an unexpected state: $(look)"
   require_authority "$home" "$1"
   [ "$name" != :relay ] || return 0
   said=$(raftkms doctor -c "$home/$config" 2>&1) || fail "raftkms doctor found:"$'\n'"$said"
@@ -158,7 +159,7 @@ await_leader() { # SECONDS
   local deadline=$((SECONDS + $1)) said=''
   until said=$(status 2>&1) && grep -Eq '^[a-z0-9-]+ +leader' <<<"$said"; do
     case $(systemctl is-active "$unit") in
-      failed | inactive) fail_with_log "$unit has started before and is stopped now; install.sh does not start it again." ;;
+      failed | inactive) fail_with_log "$unit was started earlier and is now stopped; install.sh does not start it again." ;;
     esac
     [ "$SECONDS" -lt "$deadline" ] || fail "no leader after $1 s; are the members' ports open to each other?"$'\n'"${said%%$'\n'*}"
     sleep 0.5
@@ -166,22 +167,22 @@ await_leader() { # SECONDS
   printf '%s\n' "${said%%$'\n'*}"
 }
 
-# A relay checks its files at once, and ends if they are wrong.
+# A relay checks its files at startup, and exits if they are wrong.
 await_relay() {
   local run
   run=$(invocation)
   sleep 3
-  { running && [ "$(invocation)" = "$run" ]; } || fail_with_log "$unit has ended."
+  { running && [ "$(invocation)" = "$run" ]; } || fail_with_log "$unit has exited."
 }
 
 invocation() { systemctl show -p InvocationID --value "$unit"; }
 
 # ---- programs ----
 
-# Prepares the service for a raftkms that is installed already, and prints its version.
+# Prepares the service for a raftkms that is already installed, and prints its version.
 existing_program() {
   if [ -z "$(program)" ]; then
-    [ -x /opt/raftkms/bin/raftkms ] || fail "raftkms is not installed: name a .deb or .tar.gz"
+    [ -x /opt/raftkms/bin/raftkms ] || fail "raftkms is not installed: specify a .deb or .tar.gz"
     install -m 644 "/opt/raftkms/deploy/systemd/$unit.service" /etc/systemd/system/
     exclude_from_needrestart
     systemctl daemon-reload
@@ -190,7 +191,7 @@ existing_program() {
   version
 }
 
-# A program that a member or relay of this host has run is changed by upgrade.sh only.
+# Once a member or relay has run on this host, only upgrade.sh may change the program.
 first_program() { # deb|tarball SUM; reads the package
   if [ ! -e /var/lib/raftkms/data/run.json ] && ! systemctl -q is-active raftkms raftkms-relay; then
     require_own_units
@@ -199,15 +200,15 @@ first_program() { # deb|tarball SUM; reads the package
   existing_program
 }
 
-# A unit in /etc is replaced with the program, and would hide the package's. So it must be the one that came with the tarball.
+# A unit in /etc is replaced together with the program, and would hide the package's unit. So it must be the tarball's original.
 require_own_units() {
   local file
   for file in raftkms.service raftkms-relay.service; do
     [ ! -e "/etc/systemd/system/$file" ] || cmp -s "/etc/systemd/system/$file" "/opt/raftkms/deploy/systemd/$file" ||
       cmp -s "/etc/systemd/system/$file" "/opt/raftkms.previous/deploy/systemd/$file" ||
-      fail "/etc/systemd/system/$file is not the one in /opt/raftkms/deploy/systemd. Move your changes to a drop-in (systemctl edit), and copy the original back."
+      fail "/etc/systemd/system/$file differs from the original in /opt/raftkms/deploy/systemd. Move your changes to a drop-in (systemctl edit), and copy the original back."
   done
-  [ ! -e /opt/raftkms ] || [ -h /opt/raftkms ] || fail "/opt/raftkms is a directory; move it to /opt/raftkms-1 and make /opt/raftkms a link to that"
+  [ ! -e /opt/raftkms ] || [ -h /opt/raftkms ] || fail "/opt/raftkms is a directory; move it to /opt/raftkms-1 and make /opt/raftkms a link to that directory"
 }
 
 install_package() { # deb|tarball SUM; reads the package
@@ -215,9 +216,9 @@ install_package() { # deb|tarball SUM; reads the package
   download=$(mktemp -d /var/tmp/raftkms.XXXXXX)
   trap 'rm -rf "$download"' EXIT
   cat >"$download/raftkms.$1"
-  [ "$(sha256sum <"$download/raftkms.$1" | cut -c1-64)" = "$2" ] || fail "the package did not arrive whole"
+  [ "$(sha256sum <"$download/raftkms.$1" | cut -c1-64)" = "$2" ] || fail "the package was damaged in transit: its checksum does not match"
   if [ "$1" = deb ]; then
-    [ "$(dpkg-deb -f "$download/raftkms.deb" Package)" = raftkms ] || fail "this is no package of raftkms"
+    [ "$(dpkg-deb -f "$download/raftkms.deb" Package)" = raftkms ] || fail "the file is not a raftkms package"
     install_dependencies "$download/raftkms.deb"
     note_change
     quietly dpkg --force-confold -i "$download/raftkms.deb"
@@ -250,7 +251,7 @@ install_package() { # deb|tarball SUM; reads the package
     done
   fi
   systemctl daemon-reload
-  # The link that starts a service at boot names the unit's file, which may be another one now.
+  # The link that starts a service at boot names the unit's file, which may have moved.
   for file in raftkms.service raftkms-relay.service; do
     [ ! -h "/etc/systemd/system/multi-user.target.wants/$file" ] ||
       link "$(systemctl show -p FragmentPath --value "$file")" "/etc/systemd/system/multi-user.target.wants/$file"
@@ -259,7 +260,7 @@ install_package() { # deb|tarball SUM; reads the package
   trap - EXIT
 }
 
-# Installs what the package needs and the host lacks, such as Java. needrestart must not restart a member or a validator node meanwhile.
+# Installs the package's missing dependencies, such as Java. needrestart must not restart a member or a validator node meanwhile.
 install_dependencies() { # DEB
   local needed
   needed=$(dpkg-deb -f "$1" Pre-Depends)
@@ -269,13 +270,13 @@ install_dependencies() { # DEB
   DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1 quietly apt-get satisfy -y --no-remove --no-install-recommends "$needed"
 }
 
-# Older tarballs lack the file. The copy has another name than the package's file, which a purge deletes.
+# Older tarballs lack the file. The copy has a different name from the package's file, which a purge deletes.
 exclude_from_needrestart() {
   local file=/opt/raftkms/deploy/needrestart/raftkms.conf
   [ ! -f "$file" ] || install -D -m 644 "$file" /etc/needrestart/conf.d/raftkms-tarball.conf
 }
 
-# From here on the service runs another program than the installed one.
+# From here on the service runs an outdated program until it is restarted.
 note_change() {
   [ "$step" != upgrade ] || touch "$notes/$unit.unfinished"
   rm -f "$notes/$unit.done"
@@ -285,18 +286,18 @@ link() { ln -sfn "$1" "$2.new" && mv -T "$2.new" "$2"; }
 
 # ---- upgrades ----
 
-# done: this run of the service was started with the package; unfinished: an upgrade began here and did not end well; else due.
+# Prints done (the running service was started with this package), unfinished (an upgrade here did not complete), or due.
 progress() { # deb|tarball SUM
   case $name/$(look) in
     */formed | :relay/started | :relay/placed) ;;
-    *) fail "$home is not the home of a running ${name#:} of $cluster" ;;
+    *) fail "$home is not the home of ${name#:} in cluster $cluster, or it has never run" ;;
   esac
   require_own_units
-  [ "$1" != deb ] || command -v dpkg >/dev/null || fail "this host has no dpkg: take the tarball"
+  [ "$1" != deb ] || command -v dpkg >/dev/null || fail "this host has no dpkg: use the tarball"
   if [ -e "$notes/$unit.unfinished" ] && { ! running || { [ "$name" != :relay ] && [ "$(own_health)" != HEALTHY ]; }; }; then
     echo unfinished
   elif ! running; then
-    fail "$unit does not run. Find out why, and start it before you upgrade."
+    fail "$unit is not running. Find out why, and start it before you upgrade."
   elif [ "$(cat "$notes/$unit.done" 2>/dev/null)" = "$2 $(invocation)" ]; then
     echo 'done'
   else
@@ -309,7 +310,7 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   code=$(systemctl show -p ExecMainStatus --value "$unit")
   install_package "$1" "$2"
   if ! running && [ "$code" -ge 20 ] && [ "$code" -le 29 ]; then
-    fail_with_log "The package is installed, but $unit had refused for safety (exit code $code), so it is not started."
+    fail_with_log "The package is installed, but $unit was not restarted, because it had refused to run for safety (exit code $code)."
   fi
   quietly systemctl restart "$unit"
   if [ "$name" = :relay ]; then
@@ -317,7 +318,7 @@ upgrade() { # deb|tarball SUM SECONDS; reads the package, prints the version
   else
     deadline=$((SECONDS + $3))
     until [ "$(own_health)" = HEALTHY ]; do
-      [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has ended."
+      [ "$(systemctl is-active "$unit")" != failed ] || fail_with_log "$unit has exited."
       [ "$SECONDS" -lt "$deadline" ] || fail_with_log "The member is not healthy after $3 s: $(own_health)."
       sleep 0.5
     done

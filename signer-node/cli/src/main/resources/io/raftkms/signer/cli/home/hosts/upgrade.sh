@@ -1,22 +1,25 @@
 #!/usr/bin/env bash
 # Usage: upgrade.sh [--relay HOST]... [--check] [--wait SECONDS] PACKAGE
 #
-# Installs a .deb or .tar.gz of raftkms on the hosts in hosts.txt and restarts them one after the other: followers, the leader,
-# the relays. Before and after each member the leader must say HEALTHY, no WARNING about a member's key, and BEHIND 0 for
-# every member. A chain that does not sign, because it is halted, paused or being prepared, does not hold up the upgrade.
-# If the cluster can never sign without a member, as with 2 of 2 shares, the script says so and restarts that member too.
-# It writes into no home. After an interruption run the same line again; the way back is the same line with the old package.
+# Install a .deb or .tar.gz of raftkms on the hosts in hosts.txt, and restart raftkms on one host at a time: first the followers,
+# then the leader, then the relays. Before and after each member's restart, the script waits until the cluster is HEALTHY,
+# no member is behind, and there is no WARNING about a member's key.
+# A halted, paused or prepared chain does not block the upgrade.
+# If the cluster needs a member for every signature, as with 2 of 2 shares, the script warns you and still restarts that member.
+# The script does not change any home directory. After an interruption, run the same command again.
+# To roll back, run it with the old package.
 #
 #   --relay HOST     also upgrade the relay on this host, and add it to hosts.txt
-#   --check          look at the hosts and say what would be done
-#   --wait SECONDS   how long to wait for the cluster each time: 120
+#   --check          check the hosts and show the planned changes
+#   --wait SECONDS   wait this long for the cluster at each step (default: 120)
 #
-# You must be root on the hosts, or have sudo without a password. RAFTKMS_SSH replaces ssh: RAFTKMS_SSH='ssh -l admin'.
-# Exit codes: 0 all run the package; 1 refused or failed; 2 wrong arguments.
+# You must be root on the hosts, or have sudo without a password.
+# To change the ssh command, set RAFTKMS_SSH, for example RAFTKMS_SSH='ssh -l admin'.
+# Exit codes: 0 all hosts run the package; 1 refused or failed; 2 invalid arguments.
 
 # shellcheck source-path=SCRIPTDIR
 . "$(dirname "${BASH_SOURCE[0]}")/common.sh"
-[ -n "$package" ] || wrong_usage "name the package to install"
+[ -n "$package" ] || wrong_usage "specify the package to install"
 
 # Sets status to the leader's health and `cluster status`, and leader to its name. Only the leader knows BEHIND.
 leader=''
@@ -38,9 +41,9 @@ table() {
     inside && ($1 ~ /^relay:/ || $($2 == "no" ? 4 : 3) ~ /:[0-9]+$/) { $1 = $1; print }' <<<"$status"
 }
 
-# Sets trouble to what speaks against a restart now. A member under load is often one entry behind, so it is enough that each one
+# Sets trouble to the reason why a restart is unsafe. A member under load is often one entry behind, so it is enough that each member
 # was seen with BEHIND 0 during this wait.
-examine() { # a member that may be away
+examine() { # a member that may be unreachable
   local name role row
   trouble='no member answers as the leader'
   ask_leader || return 0
@@ -57,19 +60,19 @@ examine() { # a member that may be away
       caught_up[$name]=yes
     elif [[ $role = no || -z ${caught_up[$name]:-} ]]; then
       caught_up[$name]=
-      # One that is away is the more likely cause.
-      [[ -n $trouble && $role != no ]] || trouble="member $name is away or behind: $name $role $row"
+      # An unreachable member is the more likely cause.
+      [[ -n $trouble && $role != no ]] || trouble="member $name is unreachable or behind: $name $role $row"
     fi
   done < <(table)
   if [[ -z $trouble && -z $1 && $status = *$'\n  needed until '* ]]; then
     trouble=$(sed -n 's/^tolerance: //p' <<<"$status")
   fi
   for name in "${members[@]}"; do
-    [[ $'\n'$(table) = *$'\n'"$name "* ]] || fail "hosts.txt names $name, which is no member any more: remove its line"
+    [[ $'\n'$(table) = *$'\n'"$name "* ]] || fail "hosts.txt lists $name, which is no longer a member: remove its line"
   done
 }
 
-await_cluster() { # a member that may be away
+await_cluster() { # a member that may be unreachable
   local deadline=$((SECONDS + patience))
   local -A caught_up=()
   while examine "${1:-}" && [ -n "$trouble" ]; do
@@ -78,15 +81,15 @@ await_cluster() { # a member that may be away
   done
 }
 
-# A member that an earlier run left down comes first: the cluster cannot be whole before it is back.
+# A member that an earlier run left down comes first: the cluster cannot be healthy until that member is back.
 first='' waiting=()
 for name in "${members[@]}"; do
   found=$(ask "${host_of[$name]}" "$name" progress "$kind" "$package_sum") || fail "member $name on ${host_of[$name]} cannot be upgraded. Nothing was changed."
   case $found in
-    done) say "member $name runs this package already" ;;
+    done) say "member $name already runs this package" ;;
     due) waiting+=("$name") ;;
     unfinished) if [ -z "$first" ]; then first=$name; else waiting+=("$name"); fi ;;
-    *) fail "${host_of[$name]} gave an unknown answer; does its login shell print something? $found" ;;
+    *) fail "${host_of[$name]} gave an unexpected answer; does its login shell print something? $found" ;;
   esac
 done
 for host in "${relays[@]}"; do
@@ -101,7 +104,7 @@ upgrade() { # HOST NAME TITLE
     return
   fi
   version=$(feed "$1" "$2" upgrade "$kind" "$package_sum" "$patience" <"$package") ||
-    fail "$3 was not upgraded, and no further host was changed. Correct this and run the same line again, or go back: $0 OLD-PACKAGE"
+    fail "$3 was not upgraded, and no further host was changed. Fix the error and run the same command again, or roll back: $0 OLD-PACKAGE"
   changed "$3: restarted, $version"
 }
 
@@ -127,6 +130,6 @@ for host in "${relays[@]}"; do
   [ -n "$check" ] || remember_relay "$host"
 done
 if [ ${#relays[@]} -eq 0 ] && [[ $(table) = *relay:* ]]; then
-  say "The cluster has a relay that is not in hosts.txt: $0 --relay HOST PACKAGE"
+  say "The cluster has a relay that is not in hosts.txt. To upgrade it, run:$0 --relay HOST PACKAGE"
 fi
 finish "HEALTHY, and no member is behind."
