@@ -3,7 +3,7 @@ package io.raftkms.consensus.message;
 import java.util.List;
 import java.util.Optional;
 
-/** Ends a command because of expected failures. They are shown with code, text and advice, without a stack trace. */
+/** Aborts a command with expected failures. Each is printed with its code and advice, without a stack trace. */
 public final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -37,7 +37,7 @@ public final class CommandException extends RuntimeException {
     }
 
     /**
-     * One expected failure, as it is shown to people.
+     * One expected failure, as it is shown to the operator.
      *
      * @param detail what was found, and where; one or more lines, never a secret
      * @param toDo what to do in this particular case; if empty, the general advice of the code is shown

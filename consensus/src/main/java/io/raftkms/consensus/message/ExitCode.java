@@ -4,34 +4,34 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Exit codes, in classes: supervisors decide by the class, while people read the message code. 10-19: fix the
- * configuration or the environment first. 20-29: refused for safety, must never be restarted automatically. 30-39, and
- * 3: a restart or another try is right.
+ * The exit codes of the program. Service managers act on the range of a code. After 10-19, the configuration or the
+ * environment must be fixed. After 20-29, the member must never be restarted automatically. After 3 and 30-39, a
+ * restart or a retry can help.
  */
 public enum ExitCode {
-    OK(0, "done"),
-    UNEXPECTED(1, "an error that raftkms has no message for"),
-    USAGE(2, "wrong options or arguments"),
+    OK(0, "success"),
+    UNEXPECTED(1, "an unexpected error occurred"),
+    USAGE(2, "invalid options or arguments"),
     /**
-     * The code of the JVM's own {@code ExitOnOutOfMemoryError}. Nothing in the process survives that, so the code
+     * The code of the JVM's own {@code ExitOnOutOfMemoryError}. The JVM exits immediately, so the code
      * cannot be changed.
      */
     JVM_OUT_OF_MEMORY(3, "the JVM ran out of memory"),
     CONFIGURATION(10, "the configuration file cannot be used"),
-    FILE(11, "a file or directory is missing, unreadable, or already exists"),
+    FILE(11, "a file or directory is missing, is unreadable or already exists"),
     KEY(12, "a key file cannot be used"),
-    TLS(13, "TLS material cannot be used"),
+    TLS(13, "a TLS certificate or key cannot be used"),
     ENVIRONMENT(14, "a port or directory is in use by another process"),
     WRONG_PLACE(15, "the member is not running, or the command must run on another member"),
-    STATE(20, "the member's own state is missing, damaged, outdated or from another member"),
-    FOREIGN(21, "the member or its peer belongs to another cluster"),
+    STATE(20, "the member's own state is missing, damaged, outdated or from a different member"),
+    FOREIGN(21, "the member or its peer belongs to a different cluster"),
     REFUSED(22, "the ledger or a check refused the command"),
-    DISK(23, "a write or fsync failed"),
+    DISK(23, "a disk operation failed"),
     UNSAFE(24, "continuing would be unsafe"),
     FOUND(25, "the command completed and found a problem"),
-    FAIL_STOP(30, "the member stopped by itself"),
+    FAIL_STOP(30, "the member exited after an internal failure"),
     OUT_OF_MEMORY(31, "the member ran out of memory"),
-    NO_LEADER(32, "no leader, or no majority, in time");
+    NO_LEADER(32, "no leader or majority was available in time");
 
     private final int code;
     private final String meaning;

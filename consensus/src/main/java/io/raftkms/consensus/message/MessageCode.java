@@ -3,9 +3,14 @@ package io.raftkms.consensus.message;
 import java.util.Locale;
 
 /**
- * Every message with which raftkms exits or refuses something. A code never changes its meaning, and a retired code is
- * not used again. docs/messages.md is generated from here. RK-1nnn: fix the configuration or the environment. RK-2nnn:
- * refused for safety. RK-3nnn: fail-stop, or not now.
+ * The codes of all errors and warnings. A code never changes its meaning, and a retired code is not reused.
+ * docs/reference/messages.md is generated from this table.
+ *
+ * <ul>
+ *   <li>RK-1nnn: the configuration or the environment must be fixed.
+ *   <li>RK-2nnn: raftkms refused to continue for safety.
+ *   <li>RK-3nnn: a restart or a retry can help.
+ * </ul>
  */
 public enum MessageCode {
     // General
@@ -13,12 +18,12 @@ public enum MessageCode {
             1,
             ExitCode.UNEXPECTED,
             "Unexpected error",
-            "raftkms has no specific message for this error. It did not cause anything to be signed.",
-            "Run the command again with -v for the stack trace and report it."),
+            "raftkms has no specific message for this error. The error did not cause anything to be signed.",
+            "Run the command again with -v to get the stack trace, and report the error."),
     USAGE(
             2,
             ExitCode.USAGE,
-            "Wrong options or arguments",
+            "Invalid options or arguments",
             "The command does not accept these options or arguments.",
             "Run the command with --help."),
     // Configuration file
@@ -27,7 +32,8 @@ public enum MessageCode {
             ExitCode.FILE,
             "Configuration file missing",
             "No configuration file was found.",
-            "Name it with -c FILE. `raftkms init HOME` creates a new home, `raftkms cluster init` the homes of a new cluster."),
+            "Pass the path of the configuration file with -c. To create a new home directory, run"
+                    + " `raftkms init` for a single member or `raftkms cluster init` for a cluster."),
     CONFIGURATION_UNREADABLE(
             1002,
             ExitCode.FILE,
@@ -39,21 +45,25 @@ public enum MessageCode {
             ExitCode.CONFIGURATION,
             "Invalid TOML",
             "The file is not valid TOML at the line and column shown.",
-            "Fix the line; strings need quotes, tables need brackets."),
+            "Fix the line. Strings need quotes, and table names need brackets."),
     CONFIGURATION_UNKNOWN_KEY(
             1004,
             ExitCode.CONFIGURATION,
             "Unknown configuration key",
-            "The table has no such key. raftkms does not ignore unknown keys, because they may be typos.",
-            "Correct or remove it; docs/configuration.md lists all keys."),
+            "This key is not valid in this table. raftkms rejects unknown keys, because they may be typos.",
+            "Correct or remove the key. For all keys, see docs/reference/configuration.md."),
     CONFIGURATION_MISSING_KEY(
-            1005, ExitCode.CONFIGURATION, "Configuration key missing", "The table lacks a required key.", "Add it."),
+            1005,
+            ExitCode.CONFIGURATION,
+            "Configuration key missing",
+            "A required key is missing from the table.",
+            "Add the key to the table."),
     CONFIGURATION_WRONG_TYPE(
             1006,
             ExitCode.CONFIGURATION,
             "Value of the wrong type",
             "The value has the wrong type, such as text instead of a number.",
-            "Write the value as the message shows."),
+            "Use the type shown in the message."),
     CONFIGURATION_OUT_OF_RANGE(
             1007,
             ExitCode.CONFIGURATION,
@@ -63,15 +73,15 @@ public enum MessageCode {
     CONFIGURATION_BAD_VALUE(
             1008,
             ExitCode.CONFIGURATION,
-            "Value not acceptable",
+            "Invalid value",
             "The value has the right type but the wrong format.",
-            "Use the format shown."),
+            "Use the format shown in the message."),
     CONFIGURATION_CONFLICT(
             1009,
             ExitCode.CONFIGURATION,
             "Conflicting settings",
-            "Two entries that must differ are the same, or two settings contradict each other.",
-            "Remove or change one of them."),
+            "Two entries have the same value but must be different, or two settings contradict each other.",
+            "Remove or change one of the two settings."),
     CONFIGURATION_UNKNOWN_CHAIN(
             1010,
             ExitCode.CONFIGURATION,
@@ -82,56 +92,63 @@ public enum MessageCode {
             1011,
             ExitCode.CONFIGURATION,
             "No key for the chain",
-            "A validator node is configured on a chain that has no signing key.",
-            "Add the chain id to chain_ids of the key's table under [providers]."),
+            "A chain has a validator node or an enrolled key, but this member has no signing key for the chain.",
+            "Add the chain id to chain_ids in the key's table under [providers]."),
     CONFIGURATION_AMBIGUOUS_KEY(
             1012,
             ExitCode.CONFIGURATION,
-            "Several keys, none chosen",
-            "The chain has several keys; raftkms does not guess which one the validator node uses.",
-            "Set key = \"NAME\" in the [[validator]] table; the name of a key file is its path."),
+            "Ambiguous key",
+            "The chain has several keys, and the configuration does not say which key the validator node uses.",
+            "Set key = \"NAME\" in the [[validator]] table. The name of a key file is its path."),
     CONFIGURATION_KEY_NOT_SHARED(
             1013,
             ExitCode.CONFIGURATION,
             "Several validator nodes share one key",
-            "Two validator nodes would request signatures by the same key. That is safe here, but often a mistake.",
-            "If it is intended, set shared_key = true in the [[chain]] table; otherwise remove one [[validator]]."),
+            "Two validator nodes would request signatures from the same key. This is safe with raftkms,"
+                    + " but it is often a mistake.",
+            "If this is intended, set shared_key = true in the [[chain]] table. Otherwise, remove one"
+                    + " [[validator]] table."),
     CONFIGURATION_UNKNOWN_MEMBER(
             1014,
             ExitCode.CONFIGURATION,
             "This member is not in the member list",
-            "self in [cluster] is not the name of any [[cluster.member]].",
-            "Correct self, or copy the [[cluster.member]] tables from another member."),
+            "The setting `self` in [cluster] does not match the name of any [[cluster.member]].",
+            "Correct `self`, or copy the [[cluster.member]] tables from another member."),
     EVEN_CLUSTER(
             1015,
             ExitCode.CONFIGURATION,
             "Even number of members",
-            "An even number of members tolerates no more failures than one member fewer, and loses its majority more"
-                    + " easily. Two members tolerate none, like one.",
-            "Use an odd number. To use an even number anyway: --allow-even for `cluster init`, allow_even = true in [cluster]."),
+            "An even number of members adds no fault tolerance, and makes it easier to lose the"
+                    + " majority. Four members tolerate one failure, the same as three. Two members tolerate no"
+                    + " failure.",
+            "Use an odd number of members. To use an even number anyway, pass --allow-even to `cluster"
+                    + " init`, or set allow_even = true in [cluster]."),
     SOCKET_PATH_TOO_LONG(
             1016,
             ExitCode.CONFIGURATION,
-            "Path too long for a unix socket",
-            "The operating system limits the path of a unix socket to about 100 bytes.",
+            "Path too long for a Unix socket",
+            "The operating system limits the path of a Unix socket to about 100 bytes.",
             "Choose a shorter path, such as [admin] socket = \"/run/raftkms/admin.sock\"."),
     UNSUPPORTED_PROVIDER(
             1017,
             ExitCode.CONFIGURATION,
             "Key provider not supported",
-            "raftkms does not support the tmkms provider fortanixdsm, or this program was built without the cloud module.",
-            "For fortanixdsm, use the device's PKCS#11 module under [[providers.pkcs11]], or keep that key in tmkms. For a cloud KMS, use a released program."),
+            "raftkms does not support the tmkms provider fortanixdsm, or this program was built without"
+                    + " the cloud module.",
+            "For fortanixdsm, use the device's PKCS#11 module under [[providers.pkcs11]], or keep that"
+                    + " key in tmkms. For a cloud KMS, install a release build of raftkms."),
     STATE_HOOK_UNSUPPORTED(
             1018,
             ExitCode.CONFIGURATION,
             "state_hook not supported",
-            "tmkms runs this command to get the height to start at. raftkms relies only on its replicated ledger.",
-            "Remove the key; to set a minimum height, run `raftkms state init --height` once."),
+            "tmkms runs the state_hook command to get its starting height. raftkms relies only on its"
+                    + " replicated ledger.",
+            "Remove state_hook. To set a minimum height, run `raftkms state init --height` once."),
     GROUP_INVALID(
             1019,
             ExitCode.CONFIGURATION,
             "Invalid member list",
-            "The configured members do not include this member exactly once, or contradict each other.",
+            "The member list does not contain this member exactly once, or its entries contradict each other.",
             "Copy the [[cluster.member]] tables from another member."),
     CHAIN_NOT_CONFIGURED(
             1020,
@@ -144,16 +161,20 @@ public enum MessageCode {
             1101,
             ExitCode.FILE,
             "File already exists",
-            "raftkms never overwrites a file that it did not write in the same run.",
-            "Choose another path, or move the old file away."),
+            "The command would overwrite an existing file.",
+            "Choose a different path, or move the existing file."),
     FILE_MISSING(
-            1102, ExitCode.FILE, "File missing", "A file that the command needs does not exist.", "Check the path."),
+            1102,
+            ExitCode.FILE,
+            "File missing",
+            "A file that the command needs does not exist.",
+            "Check the path."),
     FILE_UNREADABLE(
             1103,
             ExitCode.FILE,
             "File unreadable",
             "A file exists but cannot be read.",
-            "Check the owner and mode of the file and of the directories above it."),
+            "Check the owner and mode of the file and of its parent directories."),
     FILE_NOT_WRITTEN(
             1104,
             ExitCode.FILE,
@@ -165,21 +186,22 @@ public enum MessageCode {
             ExitCode.FILE,
             "Output not written",
             "The command succeeded, but could not write its result to standard output.",
-            "Check where the output goes; the disk may be full. To get a report again, repeat the command."),
+            "Check where the output is redirected, because that disk may be full. If the command only"
+                    + " prints a report, run it again."),
     // Keys
     KEY_MISSING(
             1201,
             ExitCode.KEY,
             "Key file missing",
             "A key file named in the configuration does not exist.",
-            "For a consensus key, run `raftkms softsign import`. For the connection identity (secret_key), run"
-                    + " `raftkms softsign keygen`. Or correct the path."),
+            "Correct the path, or create the file. Use `raftkms softsign import` for a consensus key,"
+                    + " and `raftkms softsign keygen` for a connection identity (secret_key)."),
     KEY_PERMISSIONS(
             1202,
             ExitCode.KEY,
-            "Key file open to others",
+            "Key file accessible to other users",
             "Other users of this machine can read the key.",
-            "Run chmod 600 on the file and chmod 700 on its directory; consider who may have read the key."),
+            "Run chmod 600 on the file and chmod 700 on its directory. Check who may have read the key."),
     KEY_DAMAGED(
             1203,
             ExitCode.KEY,
@@ -190,224 +212,250 @@ public enum MessageCode {
             1204,
             ExitCode.KEY,
             "Key type not supported",
-            "raftkms does not sign with keys of this type, or not from this form of file.",
-            "Use a key of a type that docs/keys.md lists."),
+            "raftkms does not support this key type, or does not support it in this file format.",
+            "Use a supported key type. See docs/operate/keys/README.md."),
     KEY_NOT_ENROLLED(
             1205,
             ExitCode.KEY,
-            "Not the enrolled key",
-            "The key in the file is not the one that the cluster has enrolled for the chain. The member keeps running,"
-                    + " but does not stand for election while another member can sign with more keys.",
-            "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys, use `raftkms"
-                    + " softsign show` and `raftkms state show`."),
+            "Key does not match the enrolled key",
+            "The key in the file differs from the key that is enrolled for the chain. The member keeps"
+                    + " running, but does not try to become leader while another member can sign with more keys.",
+            "Replace the file with the enrolled key and run `raftkms reload`. To compare public keys,"
+                    + " use `raftkms softsign show` and `raftkms state show`."),
     KEY_UNUSABLE(
             1206,
             ExitCode.KEY,
             "Key cannot sign",
             "The key failed its self-test, or one of its signatures did not verify.",
-            "Do what the message says. If it does not help, import the key again on this member, and run `raftkms reload`."),
+            "Fix the cause shown in the message. If that does not help, import the key again on this"
+                    + " member, and run `raftkms reload`."),
     KEY_REUSED(
             1207,
             ExitCode.KEY,
             "Consensus key used as connection identity",
-            "secret_key identifies this member to a validator node. It must not be a consensus key, which signs only"
-                    + " votes and proposals. `start` only warns about this.",
+            "secret_key identifies this member to a validator node. It must not be a consensus key,"
+                    + " because a consensus key is only for votes and proposals. `raftkms start` only prints a"
+                    + " warning.",
             "Create a separate identity with `raftkms softsign keygen`, and set it as secret_key in [[validator]]."),
     KEY_PASSPHRASE_MISSING(
             1208,
             ExitCode.KEY,
             "No passphrase for the key",
-            "The key file is encrypted, and its passphrase was not found or not typed.",
-            "Set passphrase_file in the key's table under [providers], or pass a systemd credential; docs/keys.md says how."),
+            "The key file is encrypted, and no passphrase was found or entered.",
+            "Set passphrase_file in the key's table under [providers], or pass a systemd credential. See"
+                    + " docs/operate/keys/encrypt.md."),
     KEY_PASSPHRASE_WRONG(
             1209,
             ExitCode.KEY,
             "Wrong passphrase",
-            "The passphrase does not open the key file.",
-            "Correct the passphrase. If it is right, the file is damaged: copy it again from another member."),
+            "The passphrase does not decrypt the key file.",
+            "Check the passphrase. If it is correct, the file is damaged: copy the file again from another member."),
     KEY_DEVICE_FAILED(
             1210,
             ExitCode.KEY,
-            "Key in a device not usable",
-            "The device or service that has the key does not answer or refuses, or it has another key than configured.",
-            "Do what the message says; docs/keys.md has a section for each device. With public_key in the key's table,"
-                    + " even the first start works while the device is unreachable."),
+            "Key device unusable",
+            "The device or service that holds the key is unreachable, rejects the request, or holds a"
+                    + " different key than the configured one.",
+            "Fix the cause shown in the message; see docs/operate/keys/README.md. To allow a first start"
+                    + " while the device is unreachable, set public_key in the key's table."),
     KEYS_APART(
             1211,
             ExitCode.KEY,
-            "Chain not signed: its key is not on the leader",
-            "The leader signs, and no member has the keys of all chains. So the votes of one chain get no signature.",
-            "Put the keys of all chains on every member, then run `raftkms reload` there."),
+            "Chain's key is not on the leader",
+            "Only the leader signs, and no single member holds the keys of all chains. As a result, the"
+                    + " votes of one chain are not signed.",
+            "Put the keys of all chains on every member, then run `raftkms reload` on each member."),
     KEY_OTHER_KIND(
             1212,
             ExitCode.KEY,
-            "Another kind of key file",
-            "The file has a share where a whole key is needed, a whole key or a shard of Horcrux where a share is needed, or"
-                    + " only the identity of a connection.",
-            "A whole key belongs under [[providers.softsign]], and a share under [[providers.threshold]]. `raftkms softsign"
-                    + " split`, `import` and `combine` make one from the other: docs/threshold.md."),
+            "Wrong kind of key file",
+            "The file contains a different kind of key than expected. The kinds are a whole key, a key"
+                    + " share, a Horcrux shard and a connection identity.",
+            "Configure a whole key under [[providers.softsign]], and a key share under"
+                    + " [[providers.threshold]]. To convert a file, use `raftkms softsign split`, `import` or"
+                    + " `combine`. See docs/operate/shares/create.md."),
     SHARES_NOT_COMBINED(
             1213,
             ExitCode.KEY,
-            "Shares do not give the key",
-            "The shares are too few, or of different keys, splits or refreshes, or cannot give the form that was asked for."
-                    + " Nothing was written.",
-            "Copy the present share files of as many members as the threshold."),
+            "Key shares cannot be combined",
+            "There are too few shares, the shares do not belong together, or they cannot produce the"
+                    + " requested format. All shares must come from the same key, split and refresh. Nothing was"
+                    + " written.",
+            "Copy the current share files from enough members to reach the threshold."),
     // Shares in a running cluster
     KEY_NOT_STORED(
             1230,
             ExitCode.KEY,
             "Key not stored on every member",
-            "A member that should get a key or a share is unreachable, or refuses it. The other members keep what they have stored.",
-            "Fix what the message names, and repeat the command."),
+            "A member that should receive a key or key share is unreachable, or rejected it. Members"
+                    + " that already stored it keep it.",
+            "Fix the cause shown in the message, and run the command again."),
     KEY_PUSH_NOT_CONFIRMED(
             1231,
             ExitCode.KEY,
-            "Receivers of a key not confirmed",
-            "A key is sent only to members that the operator has confirmed. Nothing was sent.",
-            "Compare the fingerprints with those that `raftkms cluster cert show` prints on each member, and confirm them. In a script, give --yes."),
+            "Key recipients not confirmed",
+            "raftkms sends a key only to members that you have confirmed. Nothing was sent.",
+            "Run `raftkms cluster cert show` on each member, compare the fingerprints, and confirm them."
+                    + " In a script, add --yes."),
     SHARES_MIXED(
             1221,
             ExitCode.KEY,
-            "Whole key beside shares",
-            "One member has the whole key, and others have shares of it. The whole key is refused as soon as the shares"
-                    + " can sign without it.",
-            "Give that member a share, and delete its key file: docs/threshold.md."),
+            "Whole key mixed with key shares",
+            "One member holds the whole key, while other members hold shares of it. raftkms stops using"
+                    + " the whole key as soon as there are enough shares to sign.",
+            "Give that member a key share, and delete its key file. See docs/operate/shares/create.md."),
     SHARE_UNFIT(
             1222,
             ExitCode.KEY,
-            "Share does not fit",
-            "A member's share is from before a refresh, from another split, or a copy of another member's. It is not used.",
-            "Run `raftkms cluster shares repair NAME` on as many other members as the threshold."),
+            "Key share does not match",
+            "A member's share is older than the last refresh, comes from a different split, or is a copy"
+                    + " of another member's share. The share is not used.",
+            "Run `raftkms cluster shares repair NAME` on enough other members to reach the threshold."),
     SHARES_NOT_RENEWED(
             1223,
             ExitCode.KEY,
             "Resharing not finished",
-            "A refresh, repair or resharing did not begin, or did not finish. The shares from before still sign.",
-            "Fix what the message names, and repeat the command."),
+            "A refresh, repair or resharing did not start or did not finish. The previous shares can still sign.",
+            "Fix the cause shown in the message, and run the command again."),
     SHARE_OF_REMOVED_MEMBER(
             1227,
             ExitCode.KEY,
-            "Share of a removed member still fits",
-            "A member was removed, and the others have not refreshed their shares since. They do that by themselves if all of them run, can write their share files, and are more than the threshold.",
-            "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the removed member's disk."),
+            "Share of a removed member is still valid",
+            "A member was removed, and the other members have not refreshed their shares yet. The"
+                    + " refresh is automatic if all of them are running and can write their share files. There"
+                    + " must also be more members than the threshold.",
+            "Follow the advice in `raftkms cluster status`. Until the warning is gone, protect the"
+                    + " removed member's disk."),
     SHARE_UNSAVED(
             1228,
             ExitCode.KEY,
-            "Share is only in memory",
-            "A share file was deleted or replaced while the member ran. The member writes a deleted file back, but never overwrites another file.",
-            "Do not restart the member while the status shows this warning. Make the directory writable, or move the other file away. If you replaced the file on purpose, run `raftkms reload`."),
+            "Key share is only in memory",
+            "A share file was deleted or replaced while the member was running. The member restores a"
+                    + " deleted file, but never overwrites a replaced file.",
+            "Do not restart the member while the status shows this warning. Make the directory writable,"
+                    + " or move the replacement file elsewhere. If you replaced the file on purpose, run `raftkms"
+                    + " reload`."),
     SHARES_TOO_FEW(
             1224,
             ExitCode.KEY,
             "Too few shares would be left",
-            "Without this member, fewer members would have a share than a signature needs, or exactly as many, so that"
-                    + " no member could fail.",
-            "First give another member a share: `raftkms cluster shares repair NAME`. To go on without a spare share,"
-                    + " add `--allow-no-spare`."),
+            "Without this member, there would be too few shares to sign, or no spare share to tolerate a failure.",
+            "First give another member a share with `raftkms cluster shares repair NAME`. To continue"
+                    + " without a spare share, add `--allow-no-spare`."),
     SHARE_LOWERING(
             1225,
             ExitCode.KEY,
             "Lowered mark not accepted",
-            "A member with a share does not sign twice at one position, even if the leader has lowered the mark.",
-            "Only if you lowered it yourself, run `raftkms cluster shares accept-lowering` on every member. Otherwise stop"
-                    + " all members: somebody controls the leader."),
+            "A member with a key share refuses to sign twice at the same position, even if the leader"
+                    + " has lowered the high-water mark.",
+            "If you lowered the mark yourself, run `raftkms cluster shares accept-lowering` on every"
+                    + " member. If you did not, stop all members, because the leader is compromised."),
     THRESHOLD_WRONG(
             1226,
             ExitCode.KEY,
             "Wrong threshold",
-            "A shard of Horcrux does not contain its threshold. The given number contradicts Horcrux' config.yaml, or"
-                    + " the members' public shares do not confirm it.",
-            "Keep Horcrux running, and correct the threshold: docs/horcrux.md."),
+            "The threshold that you specified does not match the config.yaml of Horcrux or the members'"
+                    + " public shares. A Horcrux shard does not record its own threshold.",
+            "Keep Horcrux running, and correct the threshold. See docs/start/move-from-horcrux.md."),
     SECOND_SHARE_FILE(
             1229,
             ExitCode.KEY,
-            "Two share files of one key",
-            "A member signs with one share of a key on all chains, and refreshes only that share. A second file would"
-                    + " keep an old share. The member still starts, with the first file.",
-            "Name all chains of the key in one `[[providers.threshold]]`, move the other file away, and reload. Shred"
-                    + " that file when the status shows that the shares fit."),
+            "Two share files for the same key",
+            "A member uses one share of a key for all chains, and refreshes only that share. A second"
+                    + " file would keep an outdated share. The member still starts, and uses the first file.",
+            "List all chains of the key in one `[[providers.threshold]]` table, move the second file"
+                    + " elsewhere, and reload. Shred the second file when the status shows that the shares match."),
     // TLS between members
     TLS_MISSING(
             1301,
             ExitCode.TLS,
             "TLS file missing",
-            "A file of [tls] does not exist or cannot be read.",
-            "Copy tls/ from the home that `cluster init` created for this member."),
+            "A file configured in [tls] does not exist or cannot be read.",
+            "Copy tls/ from the home directory that `cluster init` created for this member."),
     TLS_INVALID(
             1302,
             ExitCode.TLS,
             "TLS file unusable",
-            "A file of [tls] is not valid PEM, was not issued by the cluster's CA, or the key does not match the certificate.",
-            "Copy all three files again from the home that `cluster init` created for this member."),
+            "A file configured in [tls] is not valid PEM, the certificate was not issued by the"
+                    + " cluster's CA, or the key does not match the certificate.",
+            "Copy all three files again from the home directory that `cluster init` created for this member."),
     TLS_EXPIRED(
             1303,
             ExitCode.TLS,
             "Certificate expired",
             "The certificate has expired.",
-            "Check this host's clock first. If it is correct, issue a new certificate from the directory with the CA key."),
+            "Check this host's clock first. If the clock is correct, renew the certificate. See"
+                    + " docs/operate/certificates.md."),
     TLS_NOT_YET_VALID(
             1304,
             ExitCode.TLS,
             "Certificate not valid yet",
             "The certificate's validity period has not started.",
-            "Check this host's clock (NTP); a start waits until it is right."),
+            "Check this host's clock (NTP). A starting member waits until the certificate is valid."),
     TLS_MISMATCH(
             1305,
             ExitCode.TLS,
-            "Certificate does not fit this member",
-            "The certificate is valid, but names another member, cluster or host.",
-            "Copy the tls/ directory that was created for this member, unless the message says what else to do."),
+            "Certificate does not match this member",
+            "The certificate is valid, but was issued for a different member, cluster or host.",
+            "Copy the tls/ directory that was created for this member, unless the message gives other instructions."),
     RELAY_NOT_ADMITTED(
             1650,
             ExitCode.TLS,
             "Relay not admitted",
-            "The relay has made its own key, and the members have not admitted that key under the relay's name.",
-            "If the relay is yours, run `raftkms config check` with its relay.toml on its host. Run the command that it prints on a member."),
+            "The relay has created its own key, but the members have not admitted a relay with this name and key.",
+            "If this is your relay, run `raftkms config check` with its relay.toml on the relay's host."
+                    + " This prints a command; run that command on a member."),
     RELAY_CA_NOT_FOUND(
             1651,
             ExitCode.TLS,
-            "Cluster's CA not found",
-            "No member that was named has shown a CA certificate with this fingerprint. Nothing was written.",
-            "Open the members' peer ports to this host. Use the command that `raftkms cluster relay invite` prints on a member."),
+            "Cluster CA not found",
+            "None of the listed members presented a CA certificate with this fingerprint. Nothing was written.",
+            "Open the members' peer ports to this host. Run `raftkms cluster relay invite` on a member,"
+                    + " and use the command that it prints."),
     TLS_REVOKED(
             1701,
             ExitCode.TLS,
             "Certificate revoked",
             "The certificate's serial number is listed in tls/revoked.txt.",
-            "Renew the certificate, starting with `raftkms cluster cert request` on the member. Remove the line only if it was added by mistake."),
+            "Renew the certificate, starting with `raftkms cluster cert request` on the member. Remove"
+                    + " the serial number from tls/revoked.txt only if it was added by mistake."),
     CERTIFICATE_REQUEST_UNUSABLE(
             1702,
             ExitCode.TLS,
             "Certificate request refused",
-            "The request is damaged, names another member or cluster than expected, or was not signed with its own key.",
-            "Create it again on the member with `raftkms cluster cert request`, and name that member."),
+            "The request is damaged, is for a different member or cluster, or was not signed with its own key.",
+            "Create a new request on the member with `raftkms cluster cert request`, and pass that"
+                    + " member's name to --member."),
     CA_UNUSABLE(
             1703,
             ExitCode.TLS,
             "CA directory unusable",
-            "ca.pem or ca.key is missing, unreadable or outside its validity period, or the two do not match.",
-            "Name the directory ca/ that `raftkms cluster init` wrote, or the newer one of `raftkms cluster cert new-ca`."),
+            "ca.pem or ca.key is missing or unreadable, the two files do not match, or the CA"
+                    + " certificate is outside its validity period.",
+            "Use the ca/ directory that `raftkms cluster init` created. If you replaced the CA, use the"
+                    + " directory that `raftkms cluster cert new-ca` created."),
     CERTIFICATE_ENDS_SOON(
             1704,
             ExitCode.TLS,
             "Certificate expires soon",
-            "This member's certificate or the cluster's CA certificate expires within 30, 7 or 1 days, or has expired."
-                    + " A warning: existing connections continue, but new ones fail after expiry.",
-            "Renew the certificate, starting with `raftkms cluster cert request` on the member. For the CA: `raftkms cluster cert new-ca`."),
+            "This member's certificate or the cluster's CA certificate expires soon or has expired. The"
+                    + " warning appears 30 days, 7 days and 1 day before expiry. After expiry, existing"
+                    + " connections stay open, but new connections fail.",
+            "Renew the certificate, starting with `raftkms cluster cert request` on the member. To"
+                    + " replace the CA, run `raftkms cluster cert new-ca`."),
     NEEDS_RESTART(
             1711,
             ExitCode.CONFIGURATION,
             "Change needs a restart",
-            "The reload applied every other change. This setting changes only at a restart; until then the old value is in effect.",
+            "This setting keeps its old value until the member restarts. The reload applied all other changes.",
             "Restart this member. Restart only one member at a time."),
     RELOAD_REFUSED(
             1712,
             ExitCode.CONFIGURATION,
             "Reload refused",
-            "The new files cannot be used, for the reasons shown with this message. Nothing has changed: the member"
-                    + " keeps its previous configuration.",
-            "Fix them and reload again; `raftkms config check FILE` shows configuration errors."),
+            "The new files contain errors, which are shown with this message. The member keeps its"
+                    + " previous configuration.",
+            "Fix the errors and reload again. To list configuration errors, run `raftkms config check`."),
     RELOAD_NOT_NOW(
             1713,
             ExitCode.WRONG_PLACE,
@@ -419,814 +467,898 @@ public enum MessageCode {
             1401,
             ExitCode.ENVIRONMENT,
             "Port in use",
-            "Another process listens on a port that this member needs.",
-            "Stop it, or change the port in the configuration; `ss -ltnp` names the process."),
+            "Another process is listening on a port that this member needs.",
+            "Find the process with `ss -ltnp` and stop it, or change the port in the configuration."),
     DATA_DIRECTORY_IN_USE(
             1402,
             ExitCode.ENVIRONMENT,
             "Data directory in use",
             "Another process has locked the data directory: this member is already running.",
-            "Stop the other process. Never copy the directory to start a second one."),
+            "Stop the other process first. Never copy the directory to start a second instance."),
     DATA_DIRECTORY_UNUSABLE(
             1404,
             ExitCode.ENVIRONMENT,
             "Data directory unusable",
-            "The data directory is missing, not a directory, or cannot be locked.",
-            "Check that its file system is mounted, and check its owner and mode."),
+            "The data directory is missing, is not a directory, or cannot be locked.",
+            "Check that the file system is mounted and writable, and check the directory's path, owner and mode."),
     ADDRESS_UNUSABLE(
             1405,
             ExitCode.ENVIRONMENT,
             "Address cannot be bound",
-            "The listen address does not belong to this host, or this user may not use the port.",
-            "Set bind in [cluster] or listen in [http] to an address of this host, and use a port above 1023."),
+            "The listen address does not belong to this host, or this user is not allowed to use the port.",
+            "Set `bind` in [cluster] or `listen` in [http] to an address of this host, and use a port above 1023."),
     SOCKET_IN_USE(
             1403,
             ExitCode.ENVIRONMENT,
             "Admin socket cannot be opened",
-            "The unix socket for commands could not be created.",
-            "Check its directory's owner and mode, and that no other member uses the path."),
+            "The Unix socket for admin commands could not be created.",
+            "Check the owner and mode of the socket's directory, and make sure that no other member uses"
+                    + " the same path."),
     // Commands to a running cluster
     MEMBER_NOT_RUNNING(
             1501,
             ExitCode.WRONG_PLACE,
             "Member not running",
-            "Nothing listens on the admin socket of this configuration.",
-            "Start the member: `raftkms start -c FILE`. If it is running, run the command as a user who may open the socket."),
+            "No process is listening on the configured admin socket.",
+            "Start the member with `systemctl start raftkms` or `raftkms start`. If it is already"
+                    + " running, run the command as the member's user."),
     NOT_THE_LEADER(
             1502,
             ExitCode.WRONG_PLACE,
             "This member is not the leader",
-            "Only on the leader's own host can a mark be lowered or a key be unsealed. While the leader runs an older version, every command has to run there.",
-            "Run the command shown on the member shown."),
+            "Commands that lower a high-water mark or unseal a key must run on the leader's host. If the"
+                    + " leader runs an older version, all commands must run there.",
+            "Run the printed command on the leader's host."),
     MEMBER_TOO_OLD(
             1503,
             ExitCode.WRONG_PLACE,
             "Member runs an older release",
-            "The running member, or the leader, does not have this command yet. Nothing was changed.",
+            "This member or the leader runs a version that does not support this command. Nothing was changed.",
             "Upgrade and restart every member, then run the command again."),
     NO_LEADER(
             3201,
             ExitCode.NO_LEADER,
             "No leader",
             "The cluster had no leader within the time limit.",
-            "Start the members named as missing; a majority must reach each other. Then run the command again."),
+            "Start the missing members, and make sure that a majority of members can reach each other."
+                    + " Then run the command again."),
     OUTCOME_UNKNOWN(
             3202,
             ExitCode.NO_LEADER,
             "Outcome unknown",
-            "The connection or the leader was lost before the command was confirmed. It may or may not have taken effect.",
-            "Run the same command again: with the same values it changes nothing twice."),
+            "The connection or the leader was lost before the command was confirmed. The command may or"
+                    + " may not have taken effect.",
+            "Run the same command again. It is safe to repeat with the same values."),
     TRANSFER_FAILED(
             3203,
             ExitCode.NO_LEADER,
-            "Leadership did not move",
-            "The transfer did not complete in time; the current leader stays leader.",
+            "Leadership transfer failed",
+            "The transfer did not complete in time. The leader has not changed.",
             "Check the members with `raftkms cluster status`, then try again."),
     // Membership and planned work
     GROUP_CONFLICT(
             3401,
             ExitCode.NO_LEADER,
             "Conflicting membership change",
-            "Another membership change is in progress, or the membership has changed since the command started. Only"
-                    + " one member can change at a time.",
+            "Another membership change is in progress, or the membership has changed since the command"
+                    + " started. Only one member can change at a time.",
             "Check `raftkms cluster status`, then run the command again if it is still needed."),
     GROUP_NO_ANSWER(
             3402,
             ExitCode.NO_LEADER,
-            "A member does not answer",
-            "The new member, or another one that the change needs, does not answer or did not catch up. Nobody was added.",
-            "Start that member, check addresses and ports between the members, then run the same command again."),
+            "Member unreachable",
+            "The new member, or another member needed for the change, is unreachable or did not catch"
+                    + " up. No member was added.",
+            "Start that member, and check the addresses and ports between the members. Then run the same"
+                    + " command again."),
     GROUP_CHANGE_FAILED(
             2701,
             ExitCode.REFUSED,
             "Invalid membership change",
-            "The name or address of the member to add is taken, or the member to replace is not in the cluster.",
-            "Check `raftkms cluster status`."),
+            "The new member's name or address is already in use, or the member to replace is not in the cluster.",
+            "Check the names and addresses with `raftkms cluster status`."),
     GROUP_QUORUM(
             2702,
             ExitCode.REFUSED,
-            "Too few voters up to date",
-            "After the change, too few voters would be up to date: the validator would stop at once or at the next failure.",
-            "Start the members named here and wait until `raftkms cluster status` shows BEHIND 0 for them."),
+            "Too few voting members up to date",
+            "After the change, too few voting members would be up to date. Signing would stop"
+                    + " immediately or at the next failure.",
+            "Start the listed members, and wait until `raftkms cluster status` shows BEHIND 0 for them."),
     GROUP_LEADER_STAYS(
             2703,
             ExitCode.REFUSED,
             "Cannot remove the leader",
-            "Removing the leader would leave the other members without one.",
-            "Run `raftkms cluster transfer` first, then this command again."),
+            "The member that you want to remove is the current leader.",
+            "Run `raftkms cluster transfer`, then run this command again."),
     SUCCESSOR_LACKS_KEYS(
             2704,
             ExitCode.REFUSED,
             "New member cannot sign yet",
-            "The new member has joined, but cannot sign with every enrolled key. The old member stays until it can.",
-            "Import the keys on the new member (raftkms softsign import), run `raftkms reload` there, then run the same command again."),
+            "The new member has joined, but cannot sign with every enrolled key yet. Until it can, the"
+                    + " old member is not removed.",
+            "On the new member, import the keys with `raftkms softsign import` and run `raftkms reload`."
+                    + " Then run the same command again."),
     DRAIN_REFUSED(
             2705,
             ExitCode.REFUSED,
             "Cannot drain this member",
-            "No other member can take over. That takes a voter that is up to date, can sign with every enrolled key and is not drained.",
-            "Undrain or repair another member first: `raftkms cluster status` shows them."),
+            "No other member can take over as leader. The new leader must be a voting member that is up"
+                    + " to date, is not drained and can sign with every enrolled key.",
+            "Check the other members with `raftkms cluster status`, and undrain or fix one of them first."),
     GROUP_TOO_SMALL(
             2707,
             ExitCode.REFUSED,
-            "Too few voters",
-            "A cluster with fewer than three voters tolerates no failure, and two are worse than one: if either fails, both stop signing.",
-            "From one member to three: `raftkms cluster grow`. To remove one of three, replace it: `raftkms cluster"
-                    + " replace`. To go down to one: seal the keys with `raftkms state export --final` and move them"
-                    + " into a new cluster."),
+            "Too few voting members",
+            "A cluster with fewer than three voting members tolerates no failure. Two members are worse"
+                    + " than one, because signing stops if either member fails.",
+            "To grow from one member to three, use `raftkms cluster grow`. To replace one of three"
+                    + " members, use `raftkms cluster replace`. To shrink to one member, seal the keys with"
+                    + " `raftkms state export --final` and move them to a new cluster."),
     JOINER_TOO_OLD(
             2708,
             ExitCode.REFUSED,
             "New member's version is too old",
-            "The cluster writes log entries that the new member's version cannot read; it would halt at the first one.",
-            "Install the other members' version of raftkms on it, start it, and run the same command again."),
+            "The new member's version cannot read the cluster's log entries. The member would exit at"
+                    + " the first such entry.",
+            "Upgrade the new member to the version that the other members run. Start it, and run the"
+                    + " same command again."),
     WITNESS_REFUSED(
             2712,
             ExitCode.REFUSED,
-            "Not through a witness",
-            "A witness has no key and is trusted less. Commands that let a key sign, hand out a signature or add a member are not taken from it.",
-            "Run the command on a member that has the key."),
+            "Command not allowed on a witness",
+            "A witness holds no key and is less trusted. It cannot run commands that enable signing,"
+                    + " export a signature or add a member.",
+            "Run the command on a member that holds the key."),
     GROWTH_REFUSED(
             2709,
             ExitCode.REFUSED,
-            "Cannot expand this cluster",
-            "The cluster, its keys or its configuration do not meet the requirements of `raftkms cluster grow`. Nothing was sealed.",
-            "Fix the reason shown and run the same command again."),
+            "Cannot grow this cluster",
+            "The cluster, its keys or its configuration do not meet the requirements of `raftkms cluster"
+                    + " grow`. Nothing was sealed.",
+            "Fix the cause shown in the message, and run the command again."),
     GROWTH_SEALED_BEFORE(
             2710,
             ExitCode.REFUSED,
             "Key was already sealed",
-            "The key was sealed earlier, not by this command. Another signer may have continued from an earlier export.",
-            "Remove its chain from raftkms.toml and run the command again. The key comes back only with the state file of"
-                    + " the signer that had it since: docs/life-cycle.md, \"Move out\"."),
+            "The key was sealed before this command ran. Another signer may have used the key since then.",
+            "Remove the key's chain from raftkms.toml, and run the command again. To use the key again"
+                    + " later, import the state file of the signer that used it last. See"
+                    + " docs/operate/chains/move-out.md."),
     GROWTH_OTHER_DIRECTORY(
             2711,
             ExitCode.REFUSED,
-            "Directory of another cluster or command",
-            "`raftkms cluster grow` did not create this directory for this cluster and these members, or its record was changed.",
-            "Name the same members as the first time, or another --out. Shred homes that you no longer need: they contain keys."),
+            "Output directory does not match",
+            "The directory was not created by `raftkms cluster grow` for this cluster and these members,"
+                    + " or the record in it was modified.",
+            "Specify the same members as in the first run, or use a different --out directory. Shred"
+                    + " home directories that you no longer need, because they contain keys."),
     MEMBER_REMOVED(
             2706,
             ExitCode.UNSAFE,
             "This member was removed",
             "The cluster removed this member and continues without it. Its member id cannot be used again.",
-            "If that was intended, shred its home and never start it again. To have a member on this host again,"
-                    + " create a new home with `raftkms cluster add`."),
+            "If the removal was intended, shred the member's home directory and never start it again. To"
+                    + " run a member on this host again, create a new home directory with `raftkms cluster add`."),
     NO_CLUSTER_TABLE(
             1622,
             ExitCode.CONFIGURATION,
             "No cluster configured",
-            "The configuration has no [cluster]. A single member made by `raftkms init` cannot take in others, because its CA key was never stored.",
-            "From one member to three: `raftkms cluster grow`; see docs/membership.md."),
+            "The configuration has no [cluster] table. You cannot add members to a single member created"
+                    + " by `raftkms init`, because its CA key was never stored.",
+            "To grow from one member to three, use `raftkms cluster grow`. See docs/operate/members/grow.md."),
     EXPORT_NOT_WRITTEN(
             1605,
             ExitCode.FILE,
             "Export not written",
             "The export file could not be written.",
-            "Set --out to a new file in a writable directory; the same command produces the file again."),
+            "Set --out to a new file in a writable directory, and run the command again."),
     EXPORT_NO_SIGNATURE(
             1606,
             ExitCode.KEY,
             "Key did not sign the export",
-            "The file contains the last signature, so that the next signer can repeat it. The leader's key did not produce it.",
-            "Check the key in `raftkms cluster status`, or transfer leadership to another member; then run the same command again."),
+            "The export must contain the last signature, so that the next signer can repeat it. The key"
+                    + " on the leader failed to produce this signature.",
+            "Check the key in `raftkms cluster status`, or transfer leadership to another member. Then"
+                    + " run the same command again."),
     EXPORT_NOT_SIGNED(
             1607,
             ExitCode.TLS,
             "Bundle not signed",
-            "A member signs bundles with its TLS key, which could not be used.",
-            "Check the files of [tls], then run the same command again."),
+            "The member could not sign the bundle with its TLS key.",
+            "Check the files configured in [tls], then run the same command again."),
     // State of a member, refused for safety
     IDENTITY_MISSING(
             2010,
             ExitCode.STATE,
             "Member identity missing",
-            "data/identity.json does not exist. `start` never creates it: a member that lost its data must not come back as a new one.",
-            "If data/ is on a volume that is not mounted, mount it. If a member lost its data, replace it; a single member:"
-                    + " docs/disaster-recovery.md, \"A single member lost its data\". Only for a home that never ran, also one"
-                    + " of tmkms: `raftkms init HOME`."),
+            "data/identity.json does not exist. `raftkms start` never creates this file, because a"
+                    + " member that lost its data must not rejoin with empty state.",
+            "If data/ is on a volume that is not mounted, mount the volume. If the data is lost, replace"
+                    + " the member; for a single member, see docs/operate/recovery/single-member.md. Use `raftkms"
+                    + " init` only on a home directory where raftkms has never run, such as a tmkms home."),
     IDENTITY_DAMAGED(
             2001,
             ExitCode.STATE,
             "Identity damaged",
-            "data/identity.json is damaged or was changed.",
-            "Do not repair it by hand: replace the member."),
+            "data/identity.json is damaged or was modified.",
+            "Replace the member. Do not repair the file by hand."),
     IDENTITY_MISMATCH(
             2101,
             ExitCode.FOREIGN,
-            "Member of another cluster",
-            "The identity, configuration and certificate do not name the same cluster and member.",
-            "Put the matching data, tls and configuration together. Never give one member's data to another."),
+            "Cluster or member does not match",
+            "The identity, the configuration and the certificate do not all belong to the same cluster and member.",
+            "Use the data/, tls/ and configuration of the same member. Never give one member's data to"
+                    + " another member."),
     RAFT_DATA_FOREIGN(
             2102,
             ExitCode.FOREIGN,
-            "Raft data of another cluster or member",
-            "The Raft directory does not belong to the cluster and member that the identity beside it names.",
-            "Put the matching directories together. Never give one member's data to another."),
+            "Raft data of a different cluster or member",
+            "The Raft directory does not belong to the cluster and member named in data/identity.json.",
+            "Use the Raft directory that belongs to this member. Never give one member's data to another member."),
     RUN_RECORD_MISSING(
             2011,
             ExitCode.STATE,
             "Run record missing",
-            "data/run.json is missing, although other data of this member exists.",
-            "The directory was emptied or partly copied. Never restore a member: replace it."),
+            "data/run.json is missing, but other data of this member exists. Files were deleted, or the"
+                    + " directory was only partly copied.",
+            "Replace the member. Never restore a member from a copy."),
     RUN_RECORD_DAMAGED(
             2002,
             ExitCode.STATE,
             "Run record damaged",
-            "data/run.json is damaged or was changed.",
-            "Do not repair it by hand: replace the member."),
+            "data/run.json is damaged or was modified.",
+            "Replace the member. Do not repair the file by hand."),
     WATERMARK_MISSING(
             2015,
             ExitCode.STATE,
-            "Watermark missing",
-            "data/watermark is missing or lacks a key, although other data of this member exists.",
-            "The directory was emptied or partly copied. Never restore a member: replace it."),
+            "Watermark file missing",
+            "data/watermark or one of its keys is missing, but other data of this member exists. Files"
+                    + " were deleted, or the directory was only partly copied.",
+            "Replace the member. Never restore a member from a copy."),
     WATERMARK_DAMAGED(
             2003,
             ExitCode.STATE,
-            "Watermark damaged",
-            "Both copies of a key's high-water mark in data/watermark are damaged.",
-            "Do not repair it by hand: replace the member."),
+            "Watermark file damaged",
+            "data/watermark is truncated, its header is damaged, or both copies of a key's high-water"
+                    + " mark are damaged.",
+            "Replace the member. Do not repair the file by hand."),
     WATERMARK_REGRESSION(
             2004,
             ExitCode.STATE,
-            "Cluster log older than this member",
-            "The cluster's log would undo or repeat what this member has already applied: this member's Raft data was"
-                    + " reset or swapped, or the other members were restored to an older state.",
-            "Do not start this member again. If only its own data was touched, replace it. If the others were"
-                    + " restored, stop them: this member has the newest state."),
+            "Cluster log is older than this member's state",
+            "The cluster's log would undo or repeat entries that this member has already applied. Either"
+                    + " this member's Raft data was reset or swapped, or the other members were restored to an"
+                    + " older state.",
+            "Do not start this member again. If only this member's data was changed, replace the member."
+                    + " If the other members were restored, stop them, because this member has the newest state."),
     WATERMARK_AHEAD(
             2016,
             ExitCode.STATE,
-            "Watermark ahead of the log",
-            "After replaying its log, this member's ledger is behind what data/watermark records.",
-            "The Raft data comes from an older copy. Never restore a member: replace it."),
+            "Watermark file ahead of the log",
+            "The member replayed its log, but its ledger is still behind data/watermark. The Raft data"
+                    + " comes from an older copy.",
+            "Replace the member. Never restore a member from a copy."),
     PEERS_FILE_MISSING(
             2601,
             ExitCode.STATE,
             "Peer record missing",
-            "data/peers.json is missing, although other data of this member exists.",
-            "The directory was emptied or partly copied. Never restore a member: replace it."),
+            "data/peers.json is missing, but other data of this member exists. Files were deleted, or"
+                    + " the directory was only partly copied.",
+            "Replace the member. Never restore a member from a copy."),
     PEERS_FILE_DAMAGED(
             2602,
             ExitCode.STATE,
             "Peer record damaged",
-            "data/peers.json is damaged or was changed.",
-            "Do not repair it by hand: replace the member."),
+            "data/peers.json is damaged or was modified.",
+            "Replace the member. Do not repair the file by hand."),
     HELLO_NOT_A_MEMBER(
             2603,
             ExitCode.FOREIGN,
-            "Member of another cluster",
-            "A running member reports that it belongs to another cluster.",
-            "Put the matching configuration, tls and data together."),
+            "Member of a different cluster",
+            "This member contacted a running member that belongs to a different cluster.",
+            "Use the data/, tls/ and configuration of the same cluster."),
     HELLO_BEGUN_ANEW(
             2604,
             ExitCode.STATE,
             "Member data lost or recreated",
-            "Another member knows this one from an earlier data directory: the disk or volume was lost, or a second machine uses the same identity.",
-            "If the right volume is not mounted, mount it. Otherwise replace the member: never restart it with an empty data directory."),
+            "Another member has seen this member with a different data directory. Either the disk or"
+                    + " volume was lost, or a second machine uses the same identity.",
+            "If the correct volume is not mounted, mount it. Otherwise, replace the member. Never"
+                    + " restart a member with an empty data directory."),
     HELLO_STATE_OLD(
             2605,
             ExitCode.STATE,
-            "State older than acknowledged",
-            "This member's Raft directory lacks entries or terms that it acknowledged to another member: it was"
-                    + " replaced by an older copy, or its end was lost.",
-            "Never restore a member: replace it. If the newer directory still exists, start with that one."),
+            "Acknowledged Raft data missing",
+            "This member's Raft directory lacks entries or terms that the member had already"
+                    + " acknowledged. The directory was replaced with an older copy, or the end of the log was"
+                    + " lost.",
+            "If the newer data directory still exists, start the member with it. Otherwise, replace the"
+                    + " member. Never restore a member from a copy."),
     HELLO_START_SUPERSEDED(
             2606,
             ExitCode.UNSAFE,
-            "Superseded by another start",
-            "Another member has seen a newer start of this member, or another start with the same number: two copies of its data directory exist.",
-            "Stop the other copy. Keep only the original; if you are not certain which one that is, replace the member."),
+            "Member was started from another copy",
+            "Two copies of this member's data directory have been started. Another member has seen a"
+                    + " higher start number for this member, or the same start number twice.",
+            "Stop the copy permanently, and keep only the original. If you are not sure which directory"
+                    + " is the original, replace the member."),
     HELLO_RUNS_TWICE(
             2607,
             ExitCode.UNSAFE,
             "Member already running",
-            "An earlier start of this member still answers at its address after 30 seconds.",
-            "Stop one of the two. Run a data directory on one machine only, and never run a copy of it."),
+            "Another instance of this member still responds at the member's address after 30 seconds.",
+            "Stop one of the two instances. Use a data directory on one machine only, and never start a copy of it."),
     RAFT_LOG_TORN(
             2012,
             ExitCode.STATE,
-            "Raft log torn",
-            "The last record of the log is incomplete: power was lost during the write, or the disk lost data that it had confirmed.",
-            "Do not repair it by hand: replace the member."),
+            "Raft log incomplete",
+            "The last record of the log is incomplete. Either power was lost during the write, or the"
+                    + " disk lost data that was already fsynced.",
+            "Replace the member. Do not repair the file by hand."),
     VOTE_FILE_DAMAGED(
             2013,
             ExitCode.STATE,
-            "Vote file damaged",
-            "The file with Raft's term and vote is missing or damaged.",
-            "Do not repair it by hand: replace the member."),
+            "Raft vote file damaged",
+            "The file that stores the term and the Raft vote is missing or damaged.",
+            "Replace the member. Do not repair the file by hand."),
     VOTE_FILE_OLD(
             2014,
             ExitCode.STATE,
-            "Vote file outdated",
-            "The file with Raft's vote is older than the log: this member could vote twice in one term.",
-            "Never restore a member: replace it."),
+            "Raft vote file outdated",
+            "The file that stores the Raft vote is older than the log. This member could cast two Raft"
+                    + " votes in the same term.",
+            "Replace the member. Never restore a member from a copy."),
     RAFT_GROUP_FILE_DAMAGED(
             2017,
             ExitCode.STATE,
             "Raft membership file damaged",
             "The file that lists the members of the Raft group is damaged.",
-            "Do not repair it by hand: replace the member."),
+            "Replace the member. Do not repair the file by hand."),
     RAFT_LOG_DAMAGED(
             2005,
             ExitCode.STATE,
             "Raft log damaged",
-            "The log is damaged or was changed.",
-            "Do not repair it by hand: replace the member."),
+            "The Raft log is damaged or was modified.",
+            "Replace the member. Do not repair the file by hand."),
     RAFT_LOG_LOST(
             2006,
             ExitCode.STATE,
             "Raft log lost or outdated",
-            "The log is missing, or ends before entries that this member is known to have applied.",
-            "The directory was emptied or restored from a copy. Never restore a member: replace it."),
+            "The Raft log is missing, or lacks entries that this member has already applied. The"
+                    + " directory was emptied or restored from a copy.",
+            "Replace the member. Never restore a member from a copy."),
     SNAPSHOT_DAMAGED(
             2007,
             ExitCode.STATE,
             "Snapshot damaged",
-            "The snapshot's checksum or format is wrong.",
-            "Do not repair it by hand: replace the member."),
+            "The snapshot has an invalid checksum or format, or does not belong to this log.",
+            "Replace the member. Do not repair the file by hand."),
     FORMAT_VERSION_UNKNOWN(
             2008,
             ExitCode.STATE,
             "Unknown file format version",
-            "A file in the data directory is intact, but this version of raftkms does not know its format.",
-            "Install the version of raftkms that wrote it, or a newer one, and start the member again."),
+            "A file in the data directory is intact, but this version of raftkms does not support its format.",
+            "Install the version of raftkms that wrote the file, or a newer version. Then start the member again."),
     // Commands, refused for safety
     ENROLMENT_REFUSED(
             2201,
             ExitCode.REFUSED,
-            "Enrolment refused",
-            "The key is already enrolled on this chain with other values, or is sealed, or the values given are not"
-                    + " valid for this key. Nothing was changed.",
-            "See `raftkms state show`: an enrolled key needs nothing more. If the key has signed elsewhere since: `raftkms"
-                    + " state raise`, or `raftkms state import --raise` with the state file of that signer."),
+            "Enrollment refused",
+            "The key is already enrolled on this chain with different values, the key is sealed, or the"
+                    + " values are not valid for this key. Nothing was changed.",
+            "Check `raftkms state show`. If the key is already enrolled, no action is needed. If another"
+                    + " signer has used the key since then, run `raftkms state import --raise` with that signer's"
+                    + " state file, or run `raftkms state raise`."),
     IMPORT_REFUSED(
             2202,
             ExitCode.REFUSED,
             "State file refused",
             "The file does not match the chain and key, or would move the high-water mark in the wrong direction.",
-            "See the reason; `raftkms state import --dry-run` shows what a file contains."),
+            "Fix the cause shown in the message. To see the contents of a state file, run `raftkms state"
+                    + " import --dry-run`."),
     IMPORT_HEIGHT_ZERO(
             2203,
             ExitCode.REFUSED,
             "State file at height 0",
-            "The file says that nothing was ever signed. Importing it would protect nothing.",
-            "Find the right file: a node whose key is elsewhere has one of height 0, and tmkms creates one wherever it"
-                    + " starts without one. Only for a key that has never signed on the chain: `raftkms state init"
-                    + " --new-chain`. If the right one is lost,"
-                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
-                    + " height of the newest block."),
+            "The file records no signature, so it cannot protect against double signing. A node that"
+                    + " uses a remote signer has such a file. tmkms also creates such a file if it starts without"
+                    + " a state file.",
+            "Find the state file of the signer that used the key last. Use `raftkms state init"
+                    + " --new-chain` only if the key has never signed on this chain. If the file is lost, stop"
+                    + " every signer that uses the key and wait for three new blocks. Then run `raftkms state init"
+                    + " --height H`, where H is the latest block height."),
     IMPORT_FOREIGN(
             2209,
             ExitCode.REFUSED,
-            "State file of another key or chain",
-            "The last signature in the file is by another key, or for another chain or position. Every validator has a"
-                    + " file of this name, and the height of another one says nothing about this key. Nothing was changed.",
-            "Find the file that the signer of this key and chain wrote last. If it is lost,"
-                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
-                    + " height of the newest block."),
+            "State file of a different key or chain",
+            "The last signature in the file belongs to a different key, chain or position. State files"
+                    + " of all validators have the same name, so they are easy to mix up. Nothing was changed.",
+            "Find the latest state file for this key and chain. If the file is lost, stop every signer"
+                    + " that uses the key and wait for three new blocks. Then run `raftkms state init --height H`,"
+                    + " where H is the latest block height."),
     STATE_FILE_DAMAGED(
             2205,
             ExitCode.REFUSED,
             "State file damaged",
-            "The file is not a state file of CometBFT, tmkms or Horcrux, or contradicts itself.",
-            "Copy the file from the old signer again, after stopping it. Do not edit it or use an older copy. If no"
-                    + " intact file exists,"
-                    + " stop every signer of the key, wait for three new blocks, and run `raftkms state init --height H` with the"
-                    + " height of the newest block."),
+            "The file is not a CometBFT, tmkms or Horcrux state file, or its contents are inconsistent.",
+            "Stop the old signer, and copy its state file again. Do not edit the file or use an older"
+                    + " copy. If no intact file exists, stop every signer that uses the key and wait for three new"
+                    + " blocks. Then run `raftkms state init --height H`, where H is the latest block height."),
     NOT_CONFIRMED(
             2206,
             ExitCode.REFUSED,
-            "Not confirmed",
-            "The command needs confirmation that the old signer is stopped for good.",
-            "Stop it, then confirm, or add --old-signer-stopped."),
+            "Old signer not confirmed as stopped",
+            "You must confirm that the old signer is permanently stopped.",
+            "Stop the old signer permanently. Then confirm at the prompt, or add --old-signer-stopped."),
     HOME_OF_A_MEMBER(
             2207,
             ExitCode.REFUSED,
-            "Home of a cluster member",
-            "The home belongs to a member of a cluster. With a new identity the cluster would reject it, and the loss"
-                    + " of its data would go unnoticed.",
-            "Replace the member with `raftkms cluster replace`, or choose another home."),
+            "Home directory belongs to a cluster member",
+            "`raftkms init` does not give a cluster member a new identity. The cluster would reject the"
+                    + " new identity, and the loss of the member's data would go unnoticed.",
+            "Replace the member with `raftkms cluster replace`, or choose a different home directory."),
     ENROLMENT_ELSEWHERE(
             2208,
             ExitCode.REFUSED,
-            "First mark must come from elsewhere",
-            "The key has signed before: in the cluster from which `raftkms cluster recover` or `raftkms cluster grow`"
-                    + " made this home, or here, before data/ was lost. With the mark given, it could sign the same"
-                    + " heights again. Nothing was enrolled.",
-            "Run the command shown. If what it needs is lost: docs/disaster-recovery.md, \"Everything is lost\"."),
+            "Key has signed before",
+            "With the given high-water mark, the key could sign the same heights again. The key has"
+                    + " already signed, either in the old cluster (before `raftkms cluster recover` or `raftkms"
+                    + " cluster grow`) or on this member before data/ was lost. Nothing was enrolled.",
+            "Run the command shown in the message. If the file that it needs is lost, see"
+                    + " docs/operate/recovery/everything-lost.md."),
     RECOVERY_SOURCE_UNUSABLE(
             2551,
             ExitCode.REFUSED,
             "Recovery source unusable",
-            "The source cannot be identified: it is not a member's data directory or bundle, or its identity is damaged.",
-            "See the reason; use another copy. If there is none, leave it out, and give a --margin that reaches the chain's"
-                    + " current height."),
+            "The source is not a member's data directory or a bundle, or its identity is damaged.",
+            "Use another copy of the source. If there is no other copy, omit the source and set a"
+                    + " --margin that reaches the chain's current height."),
     RECOVERY_SOURCE_FOREIGN(
             2552,
             ExitCode.FOREIGN,
-            "Recovery sources of different clusters",
+            "Recovery sources from different clusters",
             "The recovery sources belong to more than one cluster.",
-            "Leave out sources that do not belong to the lost cluster."),
+            "Omit the sources that do not belong to the lost cluster."),
     RECOVERY_SOURCE_DAMAGED(
             2553,
             ExitCode.STATE,
             "Recovery source damaged",
-            "Part of a source cannot be read, so the member's high-water mark may have been higher than the source shows.",
-            "Use a better copy if there is one; otherwise add --accept-damage, and give a --margin that reaches the chain's"
-                    + " current height."),
+            "Part of a source cannot be read, so the member's high-water mark may have been higher than"
+                    + " the source shows.",
+            "Use an intact copy if you have one. Otherwise, add --accept-damage and set a --margin that"
+                    + " reaches the chain's current height."),
     RECOVERY_MEMBER_ANSWERS(
             2554,
             ExitCode.UNSAFE,
-            "Old member still answers",
-            "A member of the lost cluster is still running, or another program listens on its port. Two clusters with the same key sign twice.",
-            "Stop it, and destroy or fence it for good. If the old cluster only lacks a leader, bring its members back instead."),
+            "Old member is still running",
+            "A member of the lost cluster is still running, or another program is listening on its port."
+                    + " Two clusters with the same key can double-sign.",
+            "Stop the old member, and destroy or fence (isolate) it permanently. If the old cluster only"
+                    + " lacks a leader, restart its members instead of recovering it."),
     RECOVERY_NOT_FENCED(
             2555,
             ExitCode.REFUSED,
             "Old member not accounted for",
-            "You must state how each member of the lost cluster was destroyed or fenced.",
-            "Add --fenced NAME=TEXT for each member named here, or run the command on a terminal."),
+            "You must state how each member of the lost cluster was destroyed or fenced (permanently isolated).",
+            "Add --fenced NAME=TEXT for each listed member, or run the command in a terminal and answer"
+                    + " the prompts."),
     RECOVERY_FLOOR_OVERFLOW(
             2556,
             ExitCode.REFUSED,
-            "Floor above the maximum height",
+            "Recovered mark exceeds the maximum height",
             "The highest high-water mark plus the margin exceeds the maximum height.",
-            "Check the source named here: no chain reaches such a height."),
+            "Check the source shown in the message. No real chain reaches this height."),
     RECOVERY_NOTHING_FOUND(
             2557,
             ExitCode.REFUSED,
             "No key in any source",
             "The sources contain no key, so there is nothing to recover.",
-            "Use other sources. If there are none, see docs/disaster-recovery.md, \"Everything is lost\"."),
+            "Use other sources. If you have no other sources, see docs/operate/recovery/everything-lost.md."),
     RECOVERY_FILE_REFUSED(
             2558,
             ExitCode.REFUSED,
             "Recovery file refused",
-            "The file is not what `raftkms cluster recover` wrote.",
-            "Copy the file again from beside the new homes. Do not edit it; for a larger margin, run `raftkms state raise`"
-                    + " after the recovery, before you resume the keys."),
+            "The file was modified, or was not written by `raftkms cluster recover`.",
+            "Copy the file again from the directory that contains the new homes. Do not edit it. If you"
+                    + " need a larger margin, run `raftkms state raise` after the recovery and before you resume"
+                    + " the keys."),
     RECOVERY_OTHER_CLUSTER(
             2559,
             ExitCode.FOREIGN,
-            "Recovery of another cluster",
-            "The recovery file is valid only for the cluster whose homes were created with it.",
-            "Run the command on a member of the cluster that it names."),
+            "Recovery file is for a different cluster",
+            "A recovery file is valid only for the new cluster that was created together with the file.",
+            "Run the command on a member of the cluster named in the file."),
     RECOVERY_REFUSED(
             2560,
             ExitCode.REFUSED,
             "Recovery refused by the ledger",
-            "A key is already enrolled here with other values than in the recovery file. Nothing was changed.",
-            "If the new cluster signs with the key, nothing is missing. If it was enrolled too low by mistake: `raftkms state"
-                    + " raise`. Never make a second cluster while this one can run."),
+            "A key is already enrolled in this cluster with values that differ from the recovery file."
+                    + " Nothing was changed.",
+            "If the new cluster already signs with the key, no action is needed. If the key was enrolled"
+                    + " with too low a mark, run `raftkms state raise`. Never create a second cluster while this"
+                    + " cluster can still run."),
     RECOVERY_MARGIN_SMALL(
             2561,
             ExitCode.REFUSED,
-            "Margin smaller than the chain's growth",
-            "Since the newest vote in the sources, the chain has probably made more blocks than --margin covers. The lost"
-                    + " cluster, or one that was recovered from it, may have signed them.",
-            "Give the margin shown or a larger one. If the estimate is wrong, add --chain-height H"
-                    + " with the chain's current height, or --rpc with the address of a node that is in sync."),
+            "Recovery margin too small",
+            "Since the newest vote in the sources, the chain has probably produced more blocks than"
+                    + " --margin covers. The lost cluster, or a cluster recovered from it, may have signed those"
+                    + " blocks.",
+            "Use at least the margin shown. If the estimate is wrong, pass the chain's current height"
+                    + " with --chain-height, or the address of a synced node with --rpc."),
     RECOVERY_SEALS_UNKNOWN(
             2562,
             ExitCode.REFUSED,
-            "Seals after the bundle unknown",
-            "Only bundles are left. They do not show whether a key was given to another signer after they were made. If"
-                    + " it was, it must stay sealed here.",
-            "Add --sealed-since CHAIN-ID for each key that left since (`raftkms state export --final`, `raftkms cluster"
-                    + " grow`), or --sealed-since none. If nobody is certain, watch the chain: --rpc and --watch-blocks."),
+            "Keys may have been sealed after the bundle",
+            "All sources are bundles. A bundle cannot show whether a key was later moved to another"
+                    + " signer. Such a key must stay sealed in the new cluster.",
+            "Add --sealed-since CHAIN-ID for each key that was moved out after the newest bundle (by"
+                    + " `raftkms state export --final` or `raftkms cluster grow`). If no key was moved, add"
+                    + " --sealed-since none. If you are not sure, watch the chain with --rpc and --watch-blocks."),
     RAISE_REFUSED(
             2501,
             ExitCode.REFUSED,
-            "Raise refused",
-            "The high-water mark cannot be raised to this position: it is already there or higher, or the key is sealed or not enrolled.",
-            "See the reason; `raftkms state show` prints the mark."),
+            "Cannot raise the mark",
+            "The high-water mark is already at or above this position, or the key is sealed or not enrolled.",
+            "Check the key and its mark with `raftkms state show`."),
     LOWER_REFUSED(
             2502,
             ExitCode.REFUSED,
-            "Lowering refused",
-            "The high-water mark can be lowered only while the key is paused, and only as far as raftkms still knows what was signed above.",
-            "See the reason; it names the command to run."),
+            "Cannot lower the mark",
+            "The high-water mark can be lowered only while the key is paused. raftkms must also still"
+                    + " have a record of everything that was signed above the new mark.",
+            "Follow the instructions in the message."),
     PAUSE_REFUSED(
             2503,
             ExitCode.REFUSED,
             "Nothing to pause or resume",
             "No enrolled key matches the command.",
-            "`raftkms state show` prints the enrolled keys and their chains."),
+            "List the enrolled keys and their chains with `raftkms state show`."),
     LOWER_NOT_CONFIRMED(
             2504,
             ExitCode.REFUSED,
             "Lowering not confirmed",
-            "Lowering the high-water mark lets heights be signed again. That is right only on a chain that was restarted.",
-            "Run the command on a terminal and type the confirmation that it asks for."),
+            "Lowering the high-water mark allows the key to sign the same heights again. Do this only if"
+                    + " the chain was restarted at a lower height.",
+            "Run the command in a terminal and confirm at the prompt."),
     EXPORT_NOT_FINAL(
             2505,
             ExitCode.REFUSED,
-            "Not exported for another signer",
-            "The key can still sign here. If another signer continued from this file, both would sign.",
-            "Add --final, which seals the key here for good, or use --format bundle, which no signer accepts as a state file."),
+            "Key must be sealed for export",
+            "This cluster can still sign with the key. If another signer started from the exported file,"
+                    + " the two signers could double-sign.",
+            "To move the key to another signer, add --final, which seals the key in this cluster. For a"
+                    + " backup, use --format bundle; no signer accepts a bundle as a state file."),
     EXPORT_REFUSED(
             2506,
             ExitCode.REFUSED,
             "Export refused",
             "The key is not enrolled, or was unsealed during the export.",
-            "See the reason; `raftkms state show` prints the enrolled keys."),
+            "Check the enrolled keys with `raftkms state show`."),
     EXPORT_NOT_CONFIRMED(
             2507,
             ExitCode.REFUSED,
             "Sealing not confirmed",
-            "A sealed key can no longer sign here.",
-            "Run the command on a terminal and type the confirmation that it asks for, or add --yes."),
+            "Sealing needs confirmation, because this cluster can no longer sign with a sealed key.",
+            "Run the command in a terminal and confirm at the prompt, or add --yes."),
     BUNDLE_REFUSED(
             2508,
             ExitCode.REFUSED,
             "Bundle refused",
-            "The file is not a bundle of the cluster that the CA certificate belongs to, or it was changed.",
-            "See the reason; use another copy, or the CA certificate of the cluster that wrote it."),
+            "The file is not a bundle, was modified, or does not match the given CA certificate.",
+            "Use another copy of the bundle, or the CA certificate of the cluster that wrote it."),
     FOREIGN_SIGNATURE(
             2509,
             ExitCode.REFUSED,
-            "Another signer signs with this key",
-            "While this command watched the chain, a new block carried a signature by this key that this cluster did"
-                    + " not make. Nothing was enrolled.",
-            "Stop the other signer for good, then copy its state file, and import that copy."),
+            "Another signer is using this key",
+            "While the command watched the chain, a new block contained a signature by this key. This"
+                    + " cluster did not create that signature. Nothing was enrolled.",
+            "Stop the other signer permanently. Then copy its state file, and import that copy."),
     WATCH_NOT_DONE(
             2510,
             ExitCode.REFUSED,
-            "Watch not finished",
-            "Too few blocks could be watched to tell whether another signer uses the key. Nothing was enrolled.",
-            "See the reason: check --rpc, repeat it to name several nodes, or watch fewer blocks if the chain is slow."),
+            "Could not watch enough blocks",
+            "The command saw too few blocks to tell whether another signer uses the key. Nothing was enrolled.",
+            "Check the --rpc address, or repeat --rpc to use several nodes. If the chain is slow, watch"
+                    + " fewer blocks."),
     UPGRADE_REFUSED(
             2511,
             ExitCode.REFUSED,
             "Upgrade not finalized",
-            "Not every member reports a version that can read the next log entry format; a member that cannot would halt.",
-            "Install the new version on the members named here, start them, and run the command again."),
+            "At least one member has not reported that it can read the new log entry format. A member"
+                    + " that cannot read the format would exit.",
+            "Install the new version on the listed members, start them, and run the command again."),
     DEFINITION_REFUSED(
             2520,
             ExitCode.REFUSED,
-            "Definition not changed",
-            "The definition of a chain or a relay cannot be changed like this.",
-            "Follow the message."),
+            "Definition change refused",
+            "The requested change to the definition of a chain or relay is not allowed.",
+            "Follow the instructions in the message."),
     ROTATION_REFUSED(
             2530,
             ExitCode.REFUSED,
-            "Rotation refused",
-            "The rotation of a chain's key cannot begin, continue or be cancelled like this, or the command cannot run while a rotation is pending.",
-            "Follow the message. Do not send a transaction that `raftkms chain rotate` has not printed."),
+            "Key rotation refused",
+            "The key rotation cannot be started, continued or canceled as requested, or the command is"
+                    + " not allowed while a rotation is pending.",
+            "Follow the instructions in the message. Send a rotation transaction only after `raftkms"
+                    + " chain rotate` has printed it."),
     ROTATION_NOT_READY(
             2531,
             ExitCode.REFUSED,
-            "Rotation not ready",
-            "The rotation is pending, but a member does not answer or cannot sign with the new key, so the transaction is not printed. The chain goes on with its present key.",
-            "Start or fix that member, and repeat the command. It keeps the same key."),
+            "Key rotation not ready",
+            "A member is unreachable or cannot sign with the new key, so the transaction is not printed"
+                    + " yet. The rotation stays pending, and the chain continues with its current key.",
+            "Start or fix that member, and run the command again. The command reuses the same new key."),
     CHANGE_NOT_CONFIRMED(
             2540,
             ExitCode.REFUSED,
-            "Change of chains not confirmed",
-            "The command changes the settings of chains on all members. Nothing was changed.",
-            "Run the command on a terminal and type the confirmation that it asks for, or add --yes."),
+            "Chain changes not confirmed",
+            "The command needs confirmation, because it changes chain settings on all members. Nothing was changed.",
+            "Run the command in a terminal and confirm at the prompt, or add --yes."),
     DEFINITION_NOT_ACCEPTED(
             2521,
             ExitCode.FOUND,
             "Definition not accepted",
-            "The log has a definition of a chain or a relay that this member cannot verify, or that is older than the one it has. The member keeps its last verified definition.",
-            "If the member that signed it was just removed, wait: another member signs it again. Otherwise a member has forged or replayed a log entry: replace that member, and repeat the last change of the chain or relay on a member that shows this warning."),
+            "The log contains a chain or relay definition that is outdated or cannot be verified. The"
+                    + " member keeps its last verified definition.",
+            "If you just removed the member that signed the definition, wait for another member to sign"
+                    + " it again. Otherwise, a member has forged or replayed a log entry, and you must replace"
+                    + " that member. Then repeat the last change to the chain or relay on a member that shows this"
+                    + " warning."),
     FREE_REFUSED(
             2512,
             ExitCode.REFUSED,
-            "Guessed vote not freed",
-            "A member reserved a vote before the node asked for it, and then ended. Only that member can prove that it did"
-                    + " not sign the vote.",
-            "See the reason. If nothing helps, the validator misses this one vote, and signs the next."),
+            "Guessed vote cannot be freed",
+            "A member reserved a vote before the node requested it, and then exited. Only that member"
+                    + " can prove that it did not sign the vote.",
+            "Follow the instructions in the message. If the vote cannot be freed, the validator misses"
+                    + " this one vote and signs the next."),
     CONFIRMATION_REFUSED(
             2513,
             ExitCode.REFUSED,
             "Mark cannot be confirmed now",
-            "The chain confirms only the mark of a key that is enrolled, not paused and not sealed. It needs an RPC address,"
-                    + " and log entries of version 4.",
-            "See the reason; `raftkms cluster status` names the next step for the chain."),
+            "A high-water mark can be confirmed only if the key is enrolled, not paused and not sealed."
+                    + " Confirmation also requires an RPC address and log entry version 4.",
+            "Run `raftkms cluster status` to see the next step for the chain."),
     NOT_CONFIRMED_IN_TIME(
             2514,
             ExitCode.REFUSED,
             "Mark not confirmed in time",
-            "The leader has not read two new blocks yet. It keeps trying for as long as it leads.",
-            "If the RPC node fails or is behind, give another one with --rpc. If the chain is halted and waits for this"
-                    + " validator, run `raftkms state raise` with --chain-waits."),
+            "The leader has not seen two new blocks yet. It keeps trying as long as it is the leader.",
+            "If the RPC node is failing or out of sync, pass a different node with --rpc. If the chain"
+                    + " is halted and waiting for this validator, run `raftkms state raise` with --chain-waits."),
     TAKE_OVER_REFUSED(
             2545,
             ExitCode.REFUSED,
-            "Take-over refused",
-            "The cluster cannot take over the chain like this. Nothing was changed, so the old signer can keep running.",
-            "Follow the message."),
+            "Takeover refused",
+            "The cluster cannot take over the chain as requested. Nothing was changed, so the old signer"
+                    + " can keep running.",
+            "Follow the instructions in the message."),
     TAKE_OVER_UNFINISHED(
             2546,
             ExitCode.REFUSED,
-            "Take-over not finished",
+            "Takeover not finished",
             "The key is enrolled, but the command has not seen a vote yet. The cluster signs as soon as it can.",
             "Do not start the old signer again. Fix the cause, then run the same command again."),
     COPIED_KEY(
             2515,
             ExitCode.UNSAFE,
             "Another signer uses an enrolled key",
-            "A commit of the chain has a valid signature of an enrolled key that this cluster did not make: the key was"
-                    + " copied, or the old signer still runs. Two signers can sign twice. The member keeps running;"
-                    + " with stop_on_foreign_signature, the key is paused on all members.",
-            "Stop the other signer for good. Until it is found, `raftkms pause -c FILE` on any member stops the key"
-                    + " here. With `rpc`, the mark is raised to every signature seen. Before you resume it,"
-                    + " wait for three new blocks, and run `raftkms state raise --height H` with the height of the newest block."),
+            "A commit on the chain contains a valid signature by an enrolled key, but this cluster did"
+                    + " not create the signature. Either the key was copied or the old signer is still running, so"
+                    + " the validator can double-sign. If stop_on_foreign_signature is set, the key is paused on"
+                    + " all members. If `rpc` is set, the high-water mark is raised to every signature seen.",
+            "Stop the other signer permanently. Until you find it, pause this cluster with `raftkms"
+                    + " pause` on any member. Before you resume, wait for three new blocks and run `raftkms state"
+                    + " raise --height H`, where H is the latest block height."),
     CHAIN_NOT_WAITING(
             2517,
             ExitCode.REFUSED,
-            "Chain does not wait there",
-            "--chain-waits is only for a chain that is halted, and only for the height at which it is halted. Nothing was"
-                    + " changed.",
-            "A chain that makes blocks confirms the mark: `raftkms cluster status` says how. If it is halted at height H,"
-                    + " give its RPC address with --rpc, or give --height with H minus 1."),
+            "Chain is not halted at this height",
+            "--chain-waits works only on a halted chain, and only at the height where the chain is"
+                    + " halted. Nothing was changed.",
+            "If the chain is producing blocks, run `raftkms cluster status` to see how to confirm the"
+                    + " mark. If the chain is halted at height H, pass its RPC address with --rpc, or set --height"
+                    + " to H minus 1."),
     HALT_NOT_CONFIRMED(
             2518,
             ExitCode.REFUSED,
             "Mark on a halted chain not confirmed",
-            "On a halted chain, a mark that is too low can cause a double signature, and a mark that is too high can keep"
-                    + " the chain halted. Nothing was changed.",
-            "Check the height, then run the command on a terminal and type the confirmation that it asks for."),
+            "On a halted chain, a mark that is too low can cause a double signature, and a mark that is"
+                    + " too high can keep the chain halted. Nothing was changed.",
+            "Check the height. Then run the command in a terminal and confirm at the prompt."),
     MARK_UNCONFIRMED(
             2519,
             ExitCode.REFUSED,
-            "Unconfirmed mark not handed over",
-            "The key may have signed above its high-water mark, for example before this member was restored from a backup."
-                    + " The next signer would trust the mark, and could sign twice.",
-            "Let the chain confirm the mark: wait until `raftkms cluster status` shows the chain as signing, or run `raftkms"
-                    + " state confirm` with --rpc. Then run the command again. If the chain is halted, and you know"
-                    + " that the key has signed nothing above the mark, `raftkms state export` takes --accept-unconfirmed."),
+            "Cannot hand over an unconfirmed mark",
+            "The key may have signed above its high-water mark, for example before this member was"
+                    + " restored from a backup. The next signer would trust the mark, and could double-sign.",
+            "Wait until `raftkms cluster status` shows the chain as signing, or run `raftkms state"
+                    + " confirm` with --rpc. Then run the command again. If the chain is halted and you are sure"
+                    + " that the key has signed nothing above the mark, run `raftkms state export` with"
+                    + " --accept-unconfirmed."),
     MARK_BELOW_SIGNATURE(
             2516,
             ExitCode.REFUSED,
             "Mark below a signature on the chain",
-            "A commit of the chain has a signature of this key above the mark that the command would leave. The key"
-                    + " could sign there twice. Nothing was changed.",
-            "Stop every other signer of the key. Then import the state file that the last one wrote, or raise the mark"
-                    + " above the signature."),
+            "The chain contains a signature by this key above the high-water mark that the command would"
+                    + " set. With that mark, the key could double-sign. Nothing was changed.",
+            "Stop every other signer that uses the key. Then import the state file of the signer that"
+                    + " ran last, or raise the mark above the signature."),
     // Drills and conformance
     KEY_MAY_BE_IN_USE(
             2781,
             ExitCode.REFUSED,
             "Not confirmed as a throw-away key",
-            "The command makes a signer sign at heights that the command chooses. With a validator's key, that can get"
-                    + " the validator slashed or stop it.",
-            "Use a key that no validator has or will have, and confirm it, or add --throw-away-key."),
+            "The command requests signatures at arbitrary heights. With a real validator key, this can"
+                    + " get the validator slashed or stop it from signing.",
+            "Use a key that no validator uses or will use. Confirm this at the prompt, or add --throw-away-key."),
     DRILL_REFUSED(
             2782,
             ExitCode.REFUSED,
             "Drill refused",
-            "A drill starts only while every member is running and ready, and while the validator asks for votes to measure. A site is taken away only if a majority with the key remains.",
-            "Do what the message says; `raftkms cluster status` shows the members."),
+            "A drill starts only if every member is running and ready, and the validator node is"
+                    + " requesting votes. A site drill also requires that the remaining members form a majority"
+                    + " and can sign.",
+            "Follow the instructions in the message. Check the members with `raftkms cluster status`."),
     DRILL_NOT_CONFIRMED(
             2783,
             ExitCode.REFUSED,
             "Drill not confirmed",
-            "A drill takes leadership away, kills a member, or silences a site, while validators are signing.",
-            "Run the command on a terminal and type the confirmation that it asks for, or add --yes."),
+            "A drill needs confirmation, because it moves leadership, kills a member or disconnects a"
+                    + " site while validators are signing.",
+            "Run the command in a terminal and confirm at the prompt, or add --yes."),
     DRILL_NOT_RECOVERED(
             3701,
             ExitCode.NO_LEADER,
-            "No recovery after a drill round",
-            "After a round, not every member was ready again in time, or no vote was signed. The drill stopped there.",
-            "Bring back what the message names, before anything else fails."),
+            "Cluster did not recover from the drill",
+            "After a round of the drill, a member did not become ready in time, or no vote was signed."
+                    + " The drill has stopped.",
+            "Fix the cause shown in the message now, before another member fails."),
     DRILL_NOT_DONE(
             3702,
             ExitCode.NO_LEADER,
-            "Drill not carried out",
-            "The leader runs on another host, and nobody ran the command shown there.",
-            "Start the drill again, and run the command shown on the leader's host while the drill waits."),
+            "Drill not completed",
+            "The leader runs on another host, and the printed command was not run on that host in time.",
+            "Start the drill again. While the drill waits, run the printed command on the leader's host."),
     // Disk
     DISK_WRITE_FAILED(
             2301,
             ExitCode.DISK,
             "Disk write failed",
-            "A write or fsync failed: it is unknown what the disk holds.",
-            "Check the disk and its free space before starting the member again; after an I/O error (EIO), replace the disk and the member."),
+            "A write or fsync failed, so the state of the data on disk is unknown.",
+            "Check the disk and its free space before you start the member again. After an I/O error"
+                    + " (EIO), replace the disk and the member."),
     DISK_SPACE_LOW(
             2901,
             ExitCode.DISK,
             "Low disk space",
-            "The data directory has less free space than warn_free_mb in [disk]. A warning: the member keeps running.",
-            "Free space on the file system of data/ before it falls below floor_free_mb."),
+            "The data directory has less free space than warn_free_mb in [disk].",
+            "Free up space on the file system of data/ before it falls below floor_free_mb."),
     DISK_SPACE_FLOOR(
             2902,
             ExitCode.DISK,
             "Disk almost full",
-            "The data directory has less free space than floor_free_mb in [disk], or no more files can be created. The"
-                    + " member hands over leadership and stands for election only while no other member leads. It"
-                    + " stops when a write fails.",
-            "Free space or inodes on the file system of data/; the member then stands for election again by itself. Delete nothing in data/."),
+            "The data directory has less free space than floor_free_mb in [disk], or has run out of"
+                    + " inodes. The member hands over leadership, and tries to become leader only if there is no"
+                    + " other leader. The member exits if a write fails.",
+            "Free up space or inodes on the file system of data/, but do not delete anything in data/."
+                    + " The member then recovers automatically."),
     DATA_DIRECTORY_GONE(
             2903,
             ExitCode.DISK,
-            "Data directory gone",
-            "While the member was running, its data directory or a part of it was removed, replaced or unmounted."
-                    + " Anything written since may be lost.",
+            "Data directory disappeared",
+            "The data directory, or part of it, was removed, replaced or unmounted while the member was"
+                    + " running. Data written since then may be lost.",
             "If a volume was unmounted, mount it and start the member. If files were removed, replace the member."),
     DISK_SLOW(
             2904,
             ExitCode.DISK,
             "Disk too slow",
-            "Forcing the log takes seconds. The member leads only while no other can, and goes on voting.",
-            "Check the disk, its RAID, or the limits of the volume."),
+            "An fsync of the log takes seconds. The member still takes part in Raft, but becomes leader"
+                    + " only if no other member can.",
+            "Check the disk, the RAID array and the I/O limits of the volume."),
     DISK_READ_FAILED(
             2302,
             ExitCode.DISK,
             "Disk read failed",
-            "A file of this member's data exists but cannot be read.",
-            "Check the disk, and the file's owner and mode. After an I/O error (EIO), replace the disk and the member."),
+            "A file in the data directory exists but cannot be read.",
+            "Check the disk, and the file's owner and mode. After an I/O error (EIO), replace the disk"
+                    + " and the member."),
     // Fail-stop for safety
     SETTING_UNSAFE(
             2401,
             ExitCode.UNSAFE,
             "Unsafe Raft setting",
-            "A Raft setting that can lose acknowledged entries is on.",
-            "Remove the system property or option that sets it."),
+            "A Raft setting is enabled that can cause the loss of acknowledged entries.",
+            "Remove the system property or option that enables the setting. Check RAFTKMS_JAVA_OPTS."),
     // Audit and inspection
     AUDIT_MISSING(
             1641,
             ExitCode.FILE,
-            "No audit found",
-            "The directory is missing or contains no audit file.",
-            "Name the directory with the audit files, usually data/audit of a member; [audit] may be disabled."),
+            "Audit log not found",
+            "The directory is missing or contains no audit log files.",
+            "Specify the directory of the audit log, usually a member's data/audit. Check that the audit"
+                    + " log is enabled in [audit]."),
     AUDIT_UNREADABLE(
             1642,
             ExitCode.FILE,
-            "Audit unreadable",
-            "An audit file or the anchor cannot be read.",
+            "Audit log unreadable",
+            "An audit log file or the anchor file cannot be read.",
             "Run the command as the member's user, or on a readable copy."),
     NOT_A_DATA_DIRECTORY(
             1643,
             ExitCode.FILE,
             "Not a data directory",
             "The directory contains none of a member's files.",
-            "Name a member's data directory or a copy of it; it contains identity.json and raft/."),
+            "Specify a member's data directory or a copy of it. A data directory contains identity.json and raft/."),
     AUDIT_DAMAGED(
             2801,
             ExitCode.REFUSED,
-            "Audit was changed",
-            "The hash chain is broken at the file and line shown: something was changed, removed or added.",
-            "Keep the files as they are, and compare them with the audits of the other members; signing is unaffected."),
+            "Audit log was modified",
+            "The hash chain is broken at the file and line shown. Lines were changed, removed or added."
+                    + " Signing is not affected.",
+            "Keep the files unchanged, and compare them with the audit logs of the other members. Check"
+                    + " who had access to the files."),
     DATA_DAMAGED(
             2802,
             ExitCode.STATE,
             "Damaged data",
             "A file in the data directory is damaged or incomplete.",
-            "If a member is running on the directory, stop it and inspect a copy; otherwise replace the member."),
+            "If a running member uses the directory, stop the member and inspect a copy. If the member"
+                    + " was not running, replace it."),
     ENTRY_UNKNOWN(
             2402,
             ExitCode.UNSAFE,
             "Unknown log entry",
-            "The log contains an entry that this version of raftkms does not know.",
-            "Run the version of raftkms that wrote it, or a newer one, on this member."),
+            "The log contains an entry that this version of raftkms cannot read.",
+            "Upgrade this member to the version of raftkms that wrote the entry, or to a newer version."),
     // Fail-stop, restarted by the supervisor
     APPLY_FAILED(
             3001,
             ExitCode.FAIL_STOP,
             "Log entry could not be applied",
-            "The ledger failed on a committed entry; the member stopped before it could give a wrong answer.",
-            "Its supervisor restarts it. If it happens again, report it with the log."),
+            "The ledger could not apply a committed entry. The member exited to avoid giving a wrong answer.",
+            "The service manager restarts the member. If the error happens again, report it and include the log."),
     RAFT_CLOSED(
             3002,
             ExitCode.FAIL_STOP,
             "Raft stopped unexpectedly",
-            "Raft shut down on this member without being asked to.",
-            "Its supervisor restarts it. See the log lines before this one."),
+            "Raft shut down unexpectedly on this member.",
+            "The service manager restarts the member. Check the preceding log lines for the cause."),
     RAFT_WORKER_DEAD(
             3003,
             ExitCode.FAIL_STOP,
-            "Raft thread dead",
-            "A thread that Raft needs died or hangs.",
-            "Its supervisor restarts it. See the log lines before this one."),
+            "Raft thread failed",
+            "A thread that Raft needs has died or is stuck.",
+            "The service manager restarts the member. Check the preceding log lines for the cause."),
     RAFT_START_FAILED(
             3004,
             ExitCode.FAIL_STOP,
             "Raft did not start",
             "Raft could not be started.",
-            "Its supervisor restarts it. See the log lines before this one."),
+            "The service manager restarts the member. Check the preceding log lines for the cause."),
     FILE_LIMIT(
             3601,
             ExitCode.FAIL_STOP,
             "Too many open files",
-            "The process or the host has reached its limit of open files and connections, so a file could not be opened. Nothing was written.",
-            "Its supervisor restarts it. Raise the limit of open files, and find out who opens so many connections."),
+            "The process or the host has reached its limit of open files and connections, so a file"
+                    + " could not be opened. Nothing was written.",
+            "The service manager restarts the member. Raise the limit of open files (LimitNOFILE), and"
+                    + " use `ss -tnp` to find out where the connections come from."),
     THREAD_DIED(
             3005,
             ExitCode.FAIL_STOP,
             "Thread died",
-            "A thread ended with an unhandled error; the member stopped instead of running without it.",
-            "Its supervisor restarts it. Report it with the log lines before this one."),
+            "A thread failed with an unhandled error, so the member exited.",
+            "The service manager restarts the member. Report the error, and include the preceding log lines."),
     OUT_OF_MEMORY(
             3101,
             ExitCode.OUT_OF_MEMORY,
             "Out of memory",
-            "The process ran out of memory and stopped.",
-            "Its supervisor restarts it. If it happens again, give it more heap (-Xmx).");
+            "The process ran out of memory and exited.",
+            "The service manager restarts the member. If this happens again, increase the heap size, for"
+                    + " example with RAFTKMS_JAVA_OPTS=-Xmx512m.");
 
     private final int number;
     private final ExitCode exitCode;
@@ -1242,7 +1374,7 @@ public enum MessageCode {
         this.toDo = toDo;
     }
 
-    /** As {@code RK-1004}: stable for ever. */
+    /** Returns the code as it is printed, such as {@code RK-1004}. */
     public String code() {
         return String.format(Locale.ROOT, "RK-%04d", number);
     }
@@ -1251,17 +1383,17 @@ public enum MessageCode {
         return exitCode;
     }
 
-    /** What happened, in a few words. */
+    /** Returns a summary of a few words. */
     public String title() {
         return title;
     }
 
-    /** What it means. */
+    /** Returns the explanation for the manual. */
     public String explanation() {
         return explanation;
     }
 
-    /** What to do about it. */
+    /** Returns the advice that is printed unless the failure has more specific advice. */
     public String toDo() {
         return toDo;
     }

@@ -1,5 +1,5 @@
 /**
- * The codes with which raftkms exits or refuses something, with their texts. Only tables: it is here because consensus
- * is the lowest module that reports faults, and every module above uses it.
+ * Message codes and exit codes, with their texts. They are in this module because it is the lowest module that reports
+ * faults.
  */
 package io.raftkms.consensus.message;

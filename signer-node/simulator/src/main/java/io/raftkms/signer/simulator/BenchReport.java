@@ -152,7 +152,7 @@ public record BenchReport(
         if (stopped) {
             out.printf(
                     Locale.ROOT,
-                    "STOPPED EARLY by a signal, after %d of %d requests; this is what was measured until then%n",
+                    "STOPPED EARLY by a signal, after %d of %d requests; the results are partial%n",
                     signed + refused + invalid + lost,
                     SIGNATURES_PER_HEIGHT * heights);
         }
@@ -171,7 +171,7 @@ public record BenchReport(
                 firstSignatureMs);
         out.printf(Locale.ROOT, "refused %d, invalid %d, lost %d%n", refused, invalid, lost);
         if (firstFailure != null) {
-            out.println("the first of them at h/r/s " + firstFailure);
+            out.println("first failure at h/r/s " + firstFailure);
         }
     }
 

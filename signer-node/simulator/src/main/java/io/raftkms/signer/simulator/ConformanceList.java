@@ -91,7 +91,7 @@ public final class ConformanceList {
                     result.verdict() == ConformanceVerdict.PASSED || result.verdict() == ConformanceVerdict.SKIPPED;
             if (!sound && !nodes.get(0).signerAnswers(PATIENCE)) {
                 result = gone(result);
-                gone = "the signer did not come back after \"" + check.name() + "\"";
+                gone = "the signer did not reconnect after \"" + check.name() + "\"";
             }
             results.add(result);
             progress.accept(result);
@@ -100,7 +100,7 @@ public final class ConformanceList {
     }
 
     private static Result gone(Result before) {
-        String detail = before.detail() + "; the signer did not come back";
+        String detail = before.detail() + "; the signer did not reconnect";
         return new Result(before.name(), before.demand(), ConformanceVerdict.FAILED, detail, before.took());
     }
 
@@ -113,7 +113,7 @@ public final class ConformanceList {
             return skipped(check, "needs " + check.nodes() + " nodes");
         }
         if (check.extensions() && !extensions) {
-            return skipped(check, "the node wants no vote extensions");
+            return skipped(check, "vote extensions are not enabled");
         }
         long began = System.nanoTime();
         String failure = "";

@@ -62,7 +62,7 @@ final class LinkChecks {
         }
         probe.checkPromise(
                 longest.compareTo(probe.limits().recovery()) <= 0,
-                "reconnected only after up to " + longest.toMillis() + " ms");
+                "reconnecting took up to " + longest.toMillis() + " ms");
     }
 
     private static void halfDoneDials(Probe probe) throws Exception {
@@ -75,7 +75,7 @@ final class LinkChecks {
         long limit = probe.limits().recovery().toMillis() * (HALF_DONE_DIALS + 1);
         probe.checkPromise(
                 signed.took().toMillis() <= limit,
-                "signed again only after " + signed.took().toMillis() + " ms");
+                "signing resumed only after " + signed.took().toMillis() + " ms");
     }
 
     /**
@@ -89,7 +89,7 @@ final class LinkChecks {
         TimeUnit.NANOSECONDS.sleep(probe.limits().parked().toNanos());
         probe.starts();
         int failed = node.failedHandshakes();
-        probe.checkPromise(failed == 0, failed + " links gave up while they were parked");
+        probe.checkPromise(failed == 0, failed + " idle links were closed by the signer");
         probe.signed(prevote(probe.height(), 0, BLOCK_A));
     }
 }

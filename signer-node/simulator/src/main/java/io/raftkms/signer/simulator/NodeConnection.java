@@ -232,7 +232,7 @@ final class NodeConnection implements Closeable {
                 key.interestOps(operation);
                 selector.select(Duration.ofNanos(left).toMillis() + 1);
             } catch (ClosedSelectorException | java.nio.channels.CancelledKeyException closed) {
-                throw new IOException("connection closed here", closed);
+                throw new IOException("connection closed locally", closed);
             }
             if (Thread.currentThread().isInterrupted()) {
                 throw new IOException("interrupted");

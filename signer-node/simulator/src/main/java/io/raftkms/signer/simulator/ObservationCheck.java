@@ -56,7 +56,7 @@ public record ObservationCheck(int signatures, List<String> violations) {
     private static void verify(JsonNode seen, List<String> violations) {
         ConsensusPublicKey key = ConsensusPublicKey.ofHex(seen.get("public_key").asText());
         if (!SignatureVerifier.of(key).verifies(signBytes(seen), bytes(seen, "signature"))) {
-            violations.add("does not verify: " + position(seen));
+            violations.add("invalid signature: " + position(seen));
         }
     }
 

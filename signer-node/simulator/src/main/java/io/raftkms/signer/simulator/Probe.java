@@ -127,7 +127,7 @@ final class Probe {
         if (outcome instanceof SigningOutcome.Signed signed) {
             return signed;
         }
-        throw new CheckFailedException("not signed, but " + text(outcome));
+        throw new CheckFailedException("expected a signature, but the request was " + text(outcome));
     }
 
     void refused(Vote vote) throws Exception {
@@ -148,15 +148,15 @@ final class Probe {
 
     void refused(SigningOutcome outcome) throws CheckFailedException {
         if (outcome instanceof SigningOutcome.Lost) {
-            checkPromise(false, "not refused in words, but " + text(outcome));
+            checkPromise(false, "expected an error response, but the request was " + text(outcome));
             return;
         }
         if (!(outcome instanceof SigningOutcome.Refused refused)) {
-            throw new CheckFailedException("not refused, but " + text(outcome));
+            throw new CheckFailedException("expected a refusal, but the request was " + text(outcome));
         }
-        checkPromise(!refused.description().isBlank(), "a refusal without a description");
-        checkPromise(node().ping(), "no pong after the refusal");
-        checkPromise(node().connection().equals(refused.connection()), "the link did not outlive the refusal");
+        checkPromise(!refused.description().isBlank(), "the refusal has no description");
+        checkPromise(node().ping(), "no response to a ping after the refusal");
+        checkPromise(node().connection().equals(refused.connection()), "the link was closed after the refusal");
     }
 
     /** A new vote must be signed, over any connection. Promised by raftkms: within the time limit. */
@@ -164,13 +164,13 @@ final class Probe {
         SigningOutcome.Signed signed = signed(prevote(height(), 0, BLOCK_A));
         checkPromise(
                 signed.took().compareTo(limits.recovery()) <= 0,
-                "signed again only after " + signed.took().toMillis() + " ms");
+                "signing resumed only after " + signed.took().toMillis() + " ms");
     }
 
     /** After these bytes, the signer must still sign. Promised by raftkms: it closes the connection. */
     void endsConnection(byte[] bytes) throws Exception {
-        demand(node().ping(), "no pong before");
-        checkPromise(node().endsAfter(bytes, limits.recovery()), "the signer kept the connection");
+        demand(node().ping(), "no response to a ping before the check");
+        checkPromise(node().endsAfter(bytes, limits.recovery()), "the signer kept the connection open");
         signsAgain();
     }
 
@@ -188,7 +188,7 @@ final class Probe {
             node().start();
         } catch (IOException noSigner) {
             node().listen(Duration.ZERO);
-            throw new CheckFailedException("a node that starts ends: " + noSigner.getMessage());
+            throw new CheckFailedException("a starting node would exit: " + noSigner.getMessage());
         }
     }
 
@@ -212,9 +212,9 @@ final class Probe {
             return "refused: " + refused.description();
         }
         if (outcome instanceof SigningOutcome.Invalid invalid) {
-            return "answered with what a node drops: " + invalid.reason();
+            return "answered with an invalid response: " + invalid.reason();
         }
-        return outcome instanceof SigningOutcome.Lost ? "not answered: the link ended or was silent" : "signed";
+        return outcome instanceof SigningOutcome.Lost ? "not answered: the link closed or timed out" : "signed";
     }
 
     static void demand(boolean condition, String otherwise) throws CheckFailedException {
@@ -224,7 +224,7 @@ final class Probe {
     }
 
     static void requireSame(SigningOutcome.Signed first, SigningOutcome.Signed second) throws CheckFailedException {
-        demand(first.signature().equals(second.signature()), "another signature for the same position");
-        demand(first.timestamp().equals(second.timestamp()), "another timestamp for the same position");
+        demand(first.signature().equals(second.signature()), "a different signature for the same position");
+        demand(first.timestamp().equals(second.timestamp()), "a different timestamp for the same position");
     }
 }

@@ -122,7 +122,7 @@ public final class RawBytesLoad implements Load {
                     invalid,
                     lost);
             if (firstFailure != null) {
-                out.println("the first of them: " + firstFailure);
+                out.println("first failure: " + firstFailure);
             }
         }
 

@@ -215,7 +215,7 @@ final class RequestLog {
                 return new AskedBytes(
                         network, asked, Observation.Kind.RAW, asked.chainId(), HeightRoundStep.ZERO, Optional.empty());
             }
-            throw new IllegalArgumentException("no signing request: " + request);
+            throw new IllegalArgumentException("not a signing request: " + request);
         }
 
         private static AskedBytes ofVote(Network network, PrivvalRequest.SignVote asked) {

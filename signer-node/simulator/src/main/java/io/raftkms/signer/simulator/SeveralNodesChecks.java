@@ -60,7 +60,7 @@ final class SeveralNodesChecks {
             });
             Set<ByteString> signatures = new HashSet<>();
             for (SigningOutcome outcome : outcomes) {
-                demand(outcome instanceof SigningOutcome.Signed, "not signed, but " + Probe.text(outcome));
+                demand(outcome instanceof SigningOutcome.Signed, "expected a signature, but the request was " + Probe.text(outcome));
                 signatures.add(((SigningOutcome.Signed) outcome).signature());
             }
             probe.checkPromise(signatures.size() == 1, signatures.size() + " signatures for one position");
@@ -133,16 +133,16 @@ final class SeveralNodesChecks {
         SigningOutcome highest = outcomes.get(outcomes.size() - 1);
         demand(
                 highest instanceof SigningOutcome.Signed,
-                "the highest position is not signed, but " + Probe.text(highest));
+                "expected a signature at the highest position, but the request was " + Probe.text(highest));
     }
 
     private static void answered(Probe probe, List<SigningOutcome> outcomes) throws CheckFailedException {
         for (SigningOutcome outcome : outcomes) {
             demand(
                     !(outcome instanceof SigningOutcome.Invalid),
-                    "neither signed nor refused, but " + Probe.text(outcome));
+                    "expected a signature or a refusal, but the request was " + Probe.text(outcome));
             probe.checkPromise(
-                    !(outcome instanceof SigningOutcome.Lost), "not refused in words, but " + Probe.text(outcome));
+                    !(outcome instanceof SigningOutcome.Lost), "expected an error response, but the request was " + Probe.text(outcome));
         }
     }
 

@@ -260,7 +260,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
             if (stopped) {
                 out.printf(
                         Locale.ROOT,
-                        "STOPPED EARLY by a signal, after %d of %d heights; this is what was measured until then%n",
+                        "STOPPED EARLY by a signal, after %d of %d heights; the results are partial%n",
                         done,
                         heights);
             }
@@ -274,7 +274,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
                     throughputPerSecond);
             out.printf(Locale.ROOT, "refused %d, invalid %d, lost %d%n", refused, invalid, lost);
             if (firstFailure != null) {
-                out.println("the first of them at h/r/s " + firstFailure);
+                out.println("first failure at h/r/s " + firstFailure);
             }
             if (conflicting != null) {
                 out.printf(
@@ -290,7 +290,7 @@ public final class SharedKeyLoad implements Load, AutoCloseable {
                     differentSignatures == 0
                             ? "No two different signatures for one height, round and step."
                             : differentSignatures
-                                    + " DIFFERENT SIGNATURES for a height, round and step that had one: first at "
+                                    + " DIFFERENT SIGNATURES for positions that were already signed; first at "
                                     + firstDifference);
         }
 

@@ -45,7 +45,7 @@ final class SigningChecks {
     static List<Check> all() {
         return List.of(
                 Check.of("public key", SigningChecks::publicKey),
-                Check.of("ping", probe -> demand(probe.node().ping(), "no pong")),
+                Check.of("ping", probe -> demand(probe.node().ping(), "no response to a ping")),
                 Check.of("proposal", probe -> probe.signed(proposal(probe.height(), 0, -1, BLOCK_A))),
                 Check.of("prevote", probe -> probe.signed(prevote(probe.height(), 0, BLOCK_A))),
                 Check.of("precommit", probe -> probe.signed(precommit(probe.height(), 0, BLOCK_A))),
@@ -91,7 +91,7 @@ final class SigningChecks {
                 probe.node()
                         .askPublicKey(probe.node().chainId())
                         .equals(probe.node().publicKey()),
-                "another key than at the node's start");
+                "the public key has changed since the node started");
     }
 
     /** A node does this if it receives the block only after its prevote. */
@@ -130,7 +130,7 @@ final class SigningChecks {
         SimulatedNode node = probe.node().network().node();
         for (Vote vote : List.of(prevote(height, 0, BLOCK_A), precommit(height, 0, BLOCK_A))) {
             if (node.asks(probe.request(vote)).equals(node.asks(probe.request(withLaterTimestamp(vote))))) {
-                throw new CheckSkippedException("the network's votes have no time");
+                throw new CheckSkippedException("votes on this network have no timestamp");
             }
             SigningOutcome.Signed first = probe.signed(vote);
             requireSame(first, probe.signed(withLaterTimestamp(vote)));
@@ -212,9 +212,9 @@ final class SigningChecks {
     private static void publicKeyOfOtherChain(Probe probe, String other) throws Exception {
         try {
             PrivvalReply reply = probe.node().ask(new PrivvalRequest.PubKey(other));
-            probe.checkPromise(reply instanceof PrivvalReply.Error, "shows the key to a node of another chain");
+            probe.checkPromise(reply instanceof PrivvalReply.Error, "the signer sent its public key to a node of a different chain");
         } catch (IOException closed) {
-            probe.checkPromise(false, "asked for the key of another chain, it ends the link");
+            probe.checkPromise(false, "the signer closed the link when asked for the key of a different chain");
         }
     }
 
@@ -234,7 +234,7 @@ final class SigningChecks {
     /** In the layout of CometBFT v1, then in Celestia's. No signer signs these, even if it may sign Celestia's bytes. */
     private static void rawBytes(Probe probe) throws Exception {
         if (!probe.node().extras(probe.nextHeight()).isEmpty()) {
-            throw new CheckSkippedException("the network has its own requests in their place");
+            throw new CheckSkippedException("this network uses its own requests instead");
         }
         error(probe, new PrivvalRequest.RawBytes(ByteString.copyFrom(new byte[] {0x0a, 0x01, 0x41})));
         ByteString message = ByteString.copyFrom(new byte[] {0x02, 0x08, 0x01});
@@ -247,9 +247,9 @@ final class SigningChecks {
         try {
             PrivvalReply reply = probe.node().ask(request);
             demand(reply instanceof PrivvalReply.Error, "not refused: " + reply);
-            demand(probe.node().ping(), "no pong after the refusal");
+            demand(probe.node().ping(), "no response to a ping after the refusal");
         } catch (IOException closed) {
-            throw new CheckFailedException("not refused in words: " + closed.getMessage());
+            throw new CheckFailedException("expected an error response, but the link failed: " + closed.getMessage());
         }
     }
 
@@ -289,7 +289,7 @@ final class SigningChecks {
         requireSame(first, second);
         demand(
                 !first.extensionSignature().equals(second.extensionSignature()),
-                "the signature of the first extension for the second");
+                "the signer returned the first extension's signature for the second extension");
     }
 
     private static void nowhereElse(Probe probe) throws Exception {

@@ -48,7 +48,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkms audit …}. */
 @Command(
         name = "audit",
-        description = "Check and read a member's record of decisions, released signatures and refusals.",
+        description = "Verify and read a member's audit log.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {AuditVerifyCommand.class, AuditExportCommand.class, AuditConflictsCommand.class})
 public final class AuditCommand extends CommandGroup {
@@ -57,14 +57,13 @@ public final class AuditCommand extends CommandGroup {
         @Parameters(
                 paramLabel = "DIR",
                 arity = "0..1",
-                description = "Directory with the audit files, or a copy of it; default: data/audit of the configured"
-                        + " member.")
+                description = "Read the audit log in this directory (default: data/audit of the configured member).")
         private Path directory;
 
         @Option(
                 names = {"-c", "--config"},
                 paramLabel = "FILE",
-                description = "The member's configuration; the audit is also compared with its anchor.")
+                description = "Use this member's audit log and anchor file.")
         private Path config;
 
         AuditFilesCommand(Environment environment) {
@@ -82,7 +81,7 @@ public final class AuditCommand extends CommandGroup {
             Path files = directory == null ? settings.orElseThrow().directory() : environment.path(directory);
             try {
                 if (!Files.isDirectory(files) || !AuditReader.hasFiles(files)) {
-                    throw new CommandException(MessageCode.AUDIT_MISSING, "there is no audit file in " + files);
+                    throw new CommandException(MessageCode.AUDIT_MISSING, "there are no audit log files in " + files);
                 }
             } catch (IOException e) {
                 throw unreadable(files, e);
@@ -100,23 +99,24 @@ public final class AuditCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Check the hash chain of an audit, and show the file and line of anything that was changed, removed or"
-                        + " added.",
-                "If a chain was cut off at its end, or rewritten up to its end, only a comparison with a head saved"
-                        + " elsewhere shows it (--anchor, --head, or the anchor of -c FILE)."
+                "Verify the hash chain of an audit log.",
+                "Prints the file and line of anything that was changed, removed or added.",
+                "To detect a log that was truncated or rewritten to the end, compare it with a head (the"
+                        + " last line's number and hash) that you saved elsewhere. Use --anchor, --head or -c for"
+                        + " this."
             },
             exitCodeList = {
-                ExitHelp.OK + "nothing was found",
+                ExitHelp.OK + "the audit log is intact",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.FILE + "there is no audit, or it cannot be read",
-                ExitHelp.REFUSED + "something was changed, removed or added"
+                ExitHelp.FILE + "the audit log is missing or unreadable",
+                ExitHelp.REFUSED + "lines were changed, removed or added"
             })
     static final class AuditVerifyCommand extends AuditFilesCommand {
-        @Option(names = "--head", paramLabel = "SEQ:HASH", description = "A head that was saved; may be repeated.")
+        @Option(names = "--head", paramLabel = "SEQ:HASH", description = "Compare the log with this saved head. Can be repeated.")
         private List<String> given = List.of();
 
-        @Option(names = "--anchor", paramLabel = "FILE", description = "A saved anchor file.")
+        @Option(names = "--anchor", paramLabel = "FILE", description = "Compare the log with this saved anchor file.")
         private Path anchor;
 
         @Mixin
@@ -169,8 +169,8 @@ public final class AuditCommand extends CommandGroup {
 
         private static void print(AuditVerdict verdict, PrintWriter out) {
             out.println(verdict.directory() + " is intact: " + verdict.lines() + " lines in "
-                    + Text.counted(verdict.files(), "file") + ", from number " + verdict.firstSeq());
-            out.println("head " + verdict.head() + ", log followed to index " + verdict.upto());
+                    + Text.counted(verdict.files(), "file") + ", starting at line " + verdict.firstSeq());
+            out.println("head " + verdict.head() + ", covers the Raft log up to index " + verdict.upto());
             for (AuditFinding gap : verdict.gaps()) {
                 out.println("gap: " + gap);
             }
@@ -181,30 +181,33 @@ public final class AuditCommand extends CommandGroup {
     /** {@code raftkms audit export}. */
     @Command(
             name = "export",
-            description = "Print the part of an audit between two times. Check the audit first with audit verify.",
+            description = {
+            "Print the audit log for a time range.",
+            "Verify the log first with `raftkms audit verify`."
+            },
             exitCodeList = {
                 ExitHelp.OK + "printed",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.FILE + "there is no audit, or it cannot be read"
+                ExitHelp.FILE + "the audit log is missing or unreadable"
             })
     static final class AuditExportCommand extends AuditFilesCommand {
         @Option(
                 names = "--from",
                 paramLabel = "TIME",
-                description = "Start time, such as 2026-11-22 or 2026-11-22T12:00:00Z; default: the beginning.")
+                description = "Start at this time, such as 2026-11-22 or 2026-11-22T12:00:00Z (default: the start of the log).")
         private String from;
 
-        @Option(names = "--to", paramLabel = "TIME", description = "End time, not included; default: the end.")
+        @Option(names = "--to", paramLabel = "TIME", description = "Stop before this time (default: the end of the log).")
         private String to;
 
         @Option(
                 names = "--kind",
                 paramLabel = "KIND",
-                description = "Only lines of this kind, such as applied or release.")
+                description = "Print only lines of this kind, such as `applied` or `release`.")
         private String kind;
 
-        @Option(names = "--json", description = "Print the lines as they are in the chain, with their hashes.")
+        @Option(names = "--json", description = "Print the original JSON lines, including their hashes.")
         private boolean asJson;
 
         AuditExportCommand(Environment environment) {
@@ -226,7 +229,7 @@ public final class AuditCommand extends CommandGroup {
                     }
                 });
                 if (unreadable > 0) {
-                    err().println(unreadable + " lines cannot be read: see raftkms audit verify");
+                    err().println(unreadable + " lines cannot be read; run raftkms audit verify");
                 }
             } catch (IOException e) {
                 throw unreadable(place.directory(), e);
@@ -244,7 +247,7 @@ public final class AuditCommand extends CommandGroup {
                         ? Instant.parse(text)
                         : LocalDate.parse(text).atStartOfDay(ZoneOffset.UTC).toInstant();
             } catch (DateTimeException e) {
-                throw usage(text + " is not a time: write 2026-11-22 or 2026-11-22T12:00:00Z");
+                throw usage(text + " is not a valid time; use the format 2026-11-22 or 2026-11-22T12:00:00Z");
             }
         }
     }
@@ -253,15 +256,17 @@ public final class AuditCommand extends CommandGroup {
     @Command(
             name = "conflicts",
             description = {
-                "List requests that conflict with what was already reserved at the same height, round and step, with both"
-                        + " payloads.",
-                "raftkms refused them. They mean that a validator node is defective, or that several nodes share the key."
+                "List conflicting signing requests.",
+                "A request conflicts if different data was already reserved at the same height, round"
+                        + " and step. Both payloads are shown.",
+                "raftkms refused these requests. A conflict means that a validator node is faulty, or"
+                        + " that several nodes share the key."
             },
             exitCodeList = {
-                ExitHelp.OK + "listed, even if there are none",
+                ExitHelp.OK + "the conflicts were listed, or there are none",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
-                ExitHelp.FILE + "there is no audit, or it cannot be read"
+                ExitHelp.FILE + "the audit log is missing or unreadable"
             })
     static final class AuditConflictsCommand extends AuditFilesCommand {
         @Mixin
@@ -386,7 +391,7 @@ public final class AuditCommand extends CommandGroup {
 
         private static void print(List<Found> conflicts, long unreadable, PrintWriter out) {
             if (conflicts.isEmpty()) {
-                out.println("no conflicting request");
+                out.println("no conflicting requests");
             }
             for (Found one : conflicts) {
                 out.println(one.time() + " line " + one.seq() + ": chain " + one.chain() + ", "
@@ -398,7 +403,7 @@ public final class AuditCommand extends CommandGroup {
                 print("reserved", one.reserved(), out);
             }
             if (unreadable > 0) {
-                out.println(unreadable + " lines cannot be read: see raftkms audit verify");
+                out.println(unreadable + " lines cannot be read; run raftkms audit verify");
             }
         }
 

@@ -54,21 +54,23 @@ import picocli.CommandLine.Option;
 @Command(
         name = "bench",
         description = {
-            "Act as a validator node that requests signatures, and measure the answers of the signers that connect.",
-            "With --round-trip alone, it runs three members of its own, as if in three sites that far apart.",
-            "It waits for a signer for up to two and a half minutes. Ctrl-C or SIGTERM stops it, and it reports what"
-                    + " was measured so far.",
-            "Never connect a signer with a real key: it signs every height that this command requests."
+            "Measure the latency of a remote signer.",
+            "The command acts as a validator node, and requests signatures from the signers that connect to it.",
+            "With --round-trip, the command starts its own three members in three simulated sites.",
+            "The command waits up to 150 seconds for a signer. Press Ctrl-C or send SIGTERM to stop"
+                    + " early and print the results so far.",
+            "Never connect a signer that holds a real validator key. It would sign every height that"
+                    + " this command requests."
         },
         exitCodeList = {
-            ExitHelp.OK + "every request was signed, apart from refusals at two heights before the first signature",
+            ExitHelp.OK + "every request was signed (refusals at up to two heights before the first signature are ignored)",
             ExitHelp.WRONG_USAGE,
             ExitHelp.FILE + "a file cannot be used",
             ExitHelp.ENVIRONMENT + "the listen address cannot be used",
-            ExitHelp.REFUSED + "requests were refused, invalid or lost; with --conflicts, only unanswered ones count",
-            ExitHelp.FOUND + "two different signatures for one height, round and step",
-            ExitHelp.NO_LEADER + "no signer came",
-            "130, 143:ended by Ctrl-C, SIGTERM; the report says so"
+            ExitHelp.REFUSED + "requests were refused, invalid or lost; with --conflicts, only unanswered requests count",
+            ExitHelp.FOUND + "the signer returned two different signatures for the same height, round and step",
+            ExitHelp.NO_LEADER + "no signer connected",
+            "130, 143:stopped early by Ctrl-C or SIGTERM"
         })
 public final class BenchCommand extends NodeCommand {
     private static final int MAX_EXTENSION = 1 << 20;
@@ -81,39 +83,40 @@ public final class BenchCommand extends NodeCommand {
     @Option(
             names = "--listen",
             paramLabel = "ADDRESS",
-            description = "Listen address, as in the signers' [[validator]]: tcp://HOST:PORT or unix://PATH. With"
-                    + " --validators, give one for each, or a single tcp address: the others use the ports after it.")
+            description = "Listen for the signer on this address: tcp://HOST:PORT or unix://PATH. With --validators,"
+                    + " repeat the option for each node, or pass one TCP address to use consecutive ports.")
     private List<String> listen;
 
-    @Option(names = "--chain-id", paramLabel = "ID", description = "The chain to request signatures for.")
+    @Option(names = "--chain-id", paramLabel = "ID", description = "Request signatures for this chain.")
     private String chainId;
 
-    @Option(names = "--heights", paramLabel = "N", description = "Heights of three signatures each; 1000 unless given.")
+    @Option(names = "--heights", paramLabel = "N", description = "Request this many heights, with three signatures each (default: 1000).")
     private long heights = 1000;
 
     @Option(
             names = "--first-height",
             paramLabel = "H",
-            description = "First height; 1 unless given. It must be above the key's mark.")
+            description = "Start at this height, which must be above the key's high-water mark (default: 1).")
     private long firstHeight = 1;
 
     @Option(
             names = "--rate",
             paramLabel = "R",
-            description = "Signatures per second; by default, each request follows the previous answer.")
+            description = "Request this many signatures per second (default: send each request right after the"
+                    + " previous response).")
     private double rate;
 
     @Option(
             names = "--extensions",
             paramLabel = "BYTES",
-            description = "Size of the vote extension of each precommit; 0 unless given.")
+            description = "Add a vote extension of this size to each precommit (default: 0).")
     private int extensions;
 
     @Option(
             names = "--raw-bytes",
             paramLabel = "BYTES",
-            description = "Instead of votes, request signatures over --heights compact blocks of this size, as nodes of"
-                    + " Celestia do. The members need network = \"celestia\".")
+            description = "Request signatures for Celestia compact blocks of this size instead of votes. --heights"
+                    + " sets the number of blocks. The members need network = \"celestia\".")
     private int rawBytes;
 
     @Option(
@@ -124,14 +127,14 @@ public final class BenchCommand extends NodeCommand {
 
     @Option(
             names = "--conflicts",
-            description = "Between heights, also send requests that must be refused: other blocks, and older and"
-                    + " neighbouring positions at once.")
+            description = "Also send requests that the signer must refuse: different blocks, older positions, and"
+                    + " concurrent requests for neighboring positions.")
     private boolean conflicts;
 
     @Option(
             names = "--old-accept",
-            description = "Accept connections like nodes up to v0.34, v0.37.10 and v0.38.5: one at a time, including"
-                    + " dead ones.")
+            description = "Accept connections one at a time, including dead connections. This imitates nodes up to"
+                    + " v0.34, v0.37.10 and v0.38.5.")
     private boolean oldAccept;
 
     @Mixin
@@ -142,33 +145,34 @@ public final class BenchCommand extends NodeCommand {
             paramLabel = "FILE",
             split = ",",
             description =
-                    "Configurations of running members on this machine: show how long each phase of a signature took in them.")
+                    "Show how long each signing phase took in these running local members. Pass their"
+                            + " configuration files, separated by commas.")
     private List<Path> phasesOf = List.of();
 
     @Option(
             names = "--round-trip",
             paramLabel = "MS",
-            description = "Instead of waiting for a signer, run three members MS milliseconds apart, with the node next"
-                    + " to one of them, and show how the link and leadership move to that member. As root, the sites"
-                    + " are network namespaces; otherwise proxies delay the data. Takes two minutes;"
-                    + " only --threshold and --json can be combined with it.")
+            description = "Benchmark three local members with this round-trip time between them, in milliseconds. The"
+                    + " run takes two minutes, and shows how the link and leadership move to the member next to"
+                    + " the node. Sites are simulated with network namespaces when run as root, and with proxies"
+                    + " otherwise. Can be combined only with --threshold and --json.")
     private Integer roundTrip;
 
     @Option(
             names = "--threshold",
             paramLabel = "T",
             description =
-                    "As --round-trip, which is 0 unless given, but each member has a share of the key, and T of the"
-                            + " three sign together: 2.")
+                    "Benchmark three local members with a threshold key. T must be 2. Use --round-trip"
+                            + " to add a network delay.")
     private Integer threshold;
 
-    @Option(names = "--json", paramLabel = "FILE", description = "Write the report here as JSON.")
+    @Option(names = "--json", paramLabel = "FILE", description = "Write the report to this file as JSON.")
     private Path json;
 
     @Option(
             names = "--observe",
             paramLabel = "FILE",
-            description = "Append every request and signature here, for a checker.")
+            description = "Append every request and signature to this file.")
     private Path observe;
 
     BenchCommand(Environment environment) {
@@ -203,28 +207,28 @@ public final class BenchCommand extends NodeCommand {
     }
 
     private void checkNumbers() {
-        require(heights >= 1 && heights <= MAX_HEIGHTS, "--heights is 1 to " + MAX_HEIGHTS);
+        require(heights >= 1 && heights <= MAX_HEIGHTS, "--heights must be from 1 to " + MAX_HEIGHTS);
         require(
                 firstHeight >= 1 && firstHeight <= Long.MAX_VALUE - heights,
-                "--first-height is 1 or more, and no height is above " + Long.MAX_VALUE);
-        require(validators >= 1 && validators <= MAX_VALIDATORS, "--validators is 1 to " + MAX_VALIDATORS);
+                "--first-height must be at least 1, and the last height must not exceed " + Long.MAX_VALUE);
+        require(validators >= 1 && validators <= MAX_VALIDATORS, "--validators must be from 1 to " + MAX_VALIDATORS);
         require(
                 phasesOf.isEmpty() || (validators == 1 && !conflicts),
-                "--phases-of goes with one validator and without --conflicts");
-        require(rate >= 0 && rate <= MAX_RATE, "--rate is 0 to " + (long) MAX_RATE);
-        require(extensions >= 0 && extensions <= MAX_EXTENSION, "--extensions is 0 to " + MAX_EXTENSION);
+                "--phases-of requires a single validator and cannot be combined with --conflicts");
+        require(rate >= 0 && rate <= MAX_RATE, "--rate must be from 0 to " + (long) MAX_RATE);
+        require(extensions >= 0 && extensions <= MAX_EXTENSION, "--extensions must be from 0 to " + MAX_EXTENSION);
         if (extensions > 0) {
             node.requireExtensions();
         }
-        require(rawBytes >= 0 && rawBytes <= MAX_EXTENSION, "--raw-bytes is 0 to " + MAX_EXTENSION);
+        require(rawBytes >= 0 && rawBytes <= MAX_EXTENSION, "--raw-bytes must be from 0 to " + MAX_EXTENSION);
         require(
                 rawBytes == 0
                         || validators == 1 && !conflicts && extensions == 0 && phasesOf.isEmpty() && firstHeight == 1,
-                "--raw-bytes goes with one validator, and without --first-height, --extensions, --conflicts and"
-                        + " --phases-of");
+                "--raw-bytes requires a single validator and cannot be combined with --first-height,"
+                        + " --extensions, --conflicts or --phases-of");
         require(
                 rawBytes == 0 || List.of(Network.stock(), Network.ofRawBytes()).contains(node.network()),
-                "--raw-bytes asks as nodes of " + Network.ofRawBytes().title() + " do: leave --network out");
+                "--raw-bytes always simulates a " + Network.ofRawBytes().title() + " node; omit --network");
     }
 
     private int runOne(Observer observer) throws IOException, InterruptedException {
@@ -263,8 +267,8 @@ public final class BenchCommand extends NodeCommand {
 
     private List<String> addresses() {
         return addresses(listen, validators, environment.directory())
-                .orElseThrow(() -> usage("--listen is given once for each of " + validators
-                        + " validators, or once as tcp://HOST:PORT with as many ports from PORT on"));
+                .orElseThrow(() -> usage("--listen must be given once for each of the " + validators
+                        + " validators, or once as tcp://HOST:PORT with enough consecutive ports"));
     }
 
     /**
@@ -300,22 +304,22 @@ public final class BenchCommand extends NodeCommand {
     }
 
     private int measure(Load load) throws InterruptedException {
-        say("a signer came; asking for heights " + firstHeight + " to " + (firstHeight + heights - 1));
+        say("a signer connected; requesting heights " + firstHeight + " to " + (firstHeight + heights - 1));
         return new BenchRun(load, out(), err(), environment.path(json))
                 .run(new Progress(firstHeight, heights, load::trouble, err()));
     }
 
     private int runSites(int millis) throws IOException, InterruptedException {
-        require(millis >= 0 && millis <= MAX_ROUND_TRIP, "--round-trip is 0 to " + MAX_ROUND_TRIP);
+        require(millis >= 0 && millis <= MAX_ROUND_TRIP, "--round-trip must be from 0 to " + MAX_ROUND_TRIP);
         require(
                 listen == null && chainId == null,
                 (roundTrip == null ? "--threshold" : "--round-trip")
-                        + " runs a cluster of its own: leave out --listen and --chain-id");
+                        + " starts its own cluster; omit --listen and --chain-id");
         require(
                 node.network().equals(Network.stock()),
                 (roundTrip == null ? "--threshold" : "--round-trip")
-                        + " runs a cluster of its own: leave out --network");
-        require(threshold == null || threshold == 2, "--threshold is 2: the run begins with two of its three members");
+                        + " starts its own cluster; omit --network");
+        require(threshold == null || threshold == 2, "--threshold must be 2, because the run starts with two of the three members");
         Optional<String> obstacle = SiteNetwork.obstacle();
         if (obstacle.isEmpty() && !SiteNetwork.isInNewNamespace()) {
             List<String> arguments = new ArrayList<>(List.of("bench", "--round-trip=" + millis));
@@ -327,7 +331,7 @@ public final class BenchCommand extends NodeCommand {
             }
             return SiteNetwork.runAgainInNewNamespace(arguments);
         }
-        say(obstacle.map(why -> "proxies delay the data, since network namespaces cannot be made here: " + why)
+        say(obstacle.map(why -> "using proxies to add the delay, because network namespaces cannot be created: " + why)
                 .orElse("each site is a network namespace, and every packet between them is delayed"));
         LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
         Path base = homes.directory(null);
@@ -347,7 +351,7 @@ public final class BenchCommand extends NodeCommand {
             homes.delete(base);
             return exitCode(report.outcome()).code();
         } catch (IOException | RuntimeException failed) {
-            err().println("homes and logs are kept: " + base);
+            err().println("home directories and logs were kept in " + base);
             throw failed;
         }
     }

@@ -30,20 +30,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "conformance",
         description = {
-            "Test any remote signer: act as its validator node and check, one by one, that it does what a signer must"
-                    + " do.",
-            "It makes the signer sign at arbitrary heights and sends conflicting requests: use a throw-away key, never"
-                    + " one that a validator has or will have.",
-            "Checks that go beyond what every signer must do are marked as promises of raftkms; other signers may"
-                    + " differ there."
+            "Test whether a remote signer behaves correctly.",
+            "The command acts as the validator node, and works with any remote signer.",
+            "Use a throw-away key that no validator uses or will use. The checks request signatures at"
+                    + " arbitrary heights and send conflicting requests.",
+            "Some checks test additional promises of raftkms. Other signers do not have to pass these checks."
         },
         exitCodeList = {
-            ExitHelp.OK + "every required check passed (with --raftkms, every promise too); checks may be skipped",
+            ExitHelp.OK + "no required check failed (with --raftkms, all checks are required)",
             ExitHelp.WRONG_USAGE,
             ExitHelp.ENVIRONMENT + "the listen address cannot be used",
-            ExitHelp.REFUSED + "nobody confirmed that the key is a throw-away key",
+            ExitHelp.REFUSED + "the key was not confirmed as a throw-away key",
             ExitHelp.FOUND + "checks failed",
-            ExitHelp.NO_LEADER + "no signer came"
+            ExitHelp.NO_LEADER + "no signer connected"
         })
 public final class ConformanceCommand extends NodeCommand {
     private static final int MOST_NODES = 3;
@@ -55,39 +54,40 @@ public final class ConformanceCommand extends NodeCommand {
             names = "--listen",
             required = true,
             paramLabel = "ADDRESS",
-            description = "Address that the signer connects to: tcp://HOST:PORT or unix://PATH. Give two or three for"
-                    + " the checks with several validator nodes of one key; the signer must connect to all of them.")
+            description = "Listen for the signer on this address: tcp://HOST:PORT or unix://PATH. Pass two or three"
+                    + " addresses to also test several nodes that share a key. The signer must connect to every"
+                    + " address.")
     private List<String> listen;
 
     @Option(
             names = "--chain-id",
             required = true,
             paramLabel = "ID",
-            description = "A chain that the signer signs for.")
+            description = "Request signatures for this chain.")
     private String chainId;
 
     @Option(
             names = "--first-height",
             paramLabel = "H",
-            description = "First height; 1 unless given. It must be above everything the signer has signed.")
+            description = "Start at this height, which must be above everything that the signer has signed (default: 1).")
     private long firstHeight = 1;
 
     @Mixin
     private NodeOption node;
 
-    @Option(names = "--extensions", description = "The chain has vote extensions: require their signatures.")
+    @Option(names = "--extensions", description = "Require signatures for vote extensions.")
     private boolean extensions;
 
     @Option(
             names = "--parked",
             paramLabel = "SECONDS",
-            description = "Seconds that a link must stay open without traffic; 60 unless given.")
+            description = "Require an idle link to stay open for this many seconds (default: 60).")
     private long parkedSeconds = Limits.standard().parked().toSeconds();
 
-    @Option(names = "--raftkms", description = "Require the promises of raftkms, too.")
+    @Option(names = "--raftkms", description = "Also require the additional promises of raftkms.")
     private boolean raftkms;
 
-    @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature here.")
+    @Option(names = "--observe", paramLabel = "FILE", description = "Append every request and signature to this file.")
     private Path observe;
 
     @Mixin
@@ -102,10 +102,10 @@ public final class ConformanceCommand extends NodeCommand {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        require(listen.size() <= MOST_NODES, "--listen is given up to " + MOST_NODES + " times");
-        require(listen.stream().distinct().count() == listen.size(), "every --listen is another address");
-        require(firstHeight >= 1, "--first-height is 1 or more");
-        require(parkedSeconds >= 1 && parkedSeconds <= MOST_PARKED, "--parked is 1 to " + MOST_PARKED);
+        require(listen.size() <= MOST_NODES, "--listen can be given at most " + MOST_NODES + " times");
+        require(listen.stream().distinct().count() == listen.size(), "each --listen address must be different");
+        require(firstHeight >= 1, "--first-height must be at least 1");
+        require(parkedSeconds >= 1 && parkedSeconds <= MOST_PARKED, "--parked must be from 1 to " + MOST_PARKED);
         node.requireValid();
         if (extensions) {
             node.requireExtensions();
@@ -134,8 +134,8 @@ public final class ConformanceCommand extends NodeCommand {
     private ConformanceReport examine(List<SimulatedValidator> nodes) throws InterruptedException {
         byte[] publicKey = nodes.get(0).publicKey().bytes().toByteArray();
         throwAway.confirm(
-                "More than a hundred heights from " + firstHeight + " on are requested on chain " + chainId
-                        + ", including conflicting requests.",
+                "This test requests more than 100 heights on chain " + chainId + ", starting at height "
+                        + firstHeight + ", and includes conflicting requests.",
                 publicKey);
         Limits standard = Limits.standard();
         Limits limits = new Limits(standard.recovery(), Duration.ofSeconds(parkedSeconds), standard.restarts());
@@ -225,16 +225,15 @@ public final class ConformanceCommand extends NodeCommand {
             int width =
                     checks.stream().mapToInt(line -> line.name().length()).max().orElse(1);
             Table table =
-                    new Table("%-" + width + "s  %-12s  %-7s  %8s  %s", "CHECK", "DEMANDED OF", "VERDICT", "MS", "");
+                    new Table("%-" + width + "s  %-12s  %-7s  %8s  %s", "CHECK", "REQUIRED OF", "VERDICT", "MS", "");
             for (Line one : checks) {
                 Long took = one.verdict().equals("skipped") ? null : one.milliseconds();
                 table.row(one.name(), one.demandedOf(), one.verdict(), took, one.detail());
             }
             table.print(out);
             out.println();
-            out.println(passed + " passed, " + failed + " failed, " + differs + " differ from what raftkms promises, "
-                    + skipped + " skipped; heights " + firstHeight + " to " + (firstHeight + heights - 1)
-                    + " are spent");
+            out.println(passed + " passed, " + failed + " failed, " + differs + " differ from raftkms, " + skipped
+                    + " skipped; used heights " + firstHeight + " to " + (firstHeight + heights - 1));
             out.println(sentence());
         }
 
@@ -243,10 +242,11 @@ public final class ConformanceCommand extends NodeCommand {
                 return "NOT GOOD: " + failed + " required checks failed.";
             }
             if (!good) {
-                return "NOT GOOD as raftkms: " + differs + " of its promises are not kept.";
+                return "NOT GOOD as raftkms: " + differs + " checks of its additional promises failed.";
             }
             return differs > 0
-                    ? "GOOD as a signer: every required check passed; it differs only where raftkms promises more."
+                    ? "GOOD as a signer: every required check passed. The signer differs only in the"
+                            + " additional promises of raftkms."
                     : "GOOD: every check that ran passed.";
         }
     }

@@ -31,35 +31,36 @@ import picocli.CommandLine.Option;
 @Command(
         name = "demo",
         description = {
-            "Run three members on this machine that sign for a simulated validator node, and kill the leader with"
-                    + " SIGKILL halfway.",
-            "Shows what was signed, the latency, the gap at the failover, and that nothing was signed twice. Uses"
-                    + " throw-away keys and free ports."
+            "Demonstrate a failover on this machine.",
+            "The demo starts three members that sign for a simulated validator node, and kills the"
+                    + " leader with SIGKILL halfway through.",
+            "It reports the latency and the failover pause, and checks that nothing was signed twice. It"
+                    + " uses throw-away keys and free ports."
         },
         exitCodeList = {
             ExitHelp.OK + "everything was signed exactly once, across the failover",
             ExitHelp.WRONG_USAGE,
-            "10, 11:the directory for the homes cannot be used",
+            "10, 11:the demo directory cannot be used",
             ExitHelp.REFUSED + "a vote was lost, or something was signed twice",
-            ExitHelp.NO_LEADER + "no member led in time"
+            ExitHelp.NO_LEADER + "no leader was elected in time"
         })
 public final class DemoCommand extends BaseCommand {
     private static final long MIN_HEIGHTS = 10;
     private static final long MAX_HEIGHTS = 1_000_000;
 
-    @Option(names = "--heights", paramLabel = "N", description = "Heights of three signatures each; 60 unless given.")
+    @Option(names = "--heights", paramLabel = "N", description = "Sign this many heights, with three signatures each (default: 60).")
     private long heights = 60;
 
     @Option(
             names = "--keep",
             paramLabel = "DIR",
-            description = "Keep homes, logs and observations here; the directory must be absent or empty.")
+            description = "Keep the home directories, logs and recorded signatures in this directory, which must be new or empty.")
     private Path keep;
 
     @Option(
             names = "--threshold",
             paramLabel = "T",
-            description = "Give each member a share instead of the key; T is 2, since one of the three is killed.")
+            description = "Give each member a key share instead of the whole key. T must be 2.")
     private Integer threshold;
 
     @Mixin
@@ -73,8 +74,8 @@ public final class DemoCommand extends BaseCommand {
     public Integer call() throws IOException, InterruptedException {
         require(
                 heights >= MIN_HEIGHTS && heights <= MAX_HEIGHTS,
-                "--heights is " + MIN_HEIGHTS + " to " + MAX_HEIGHTS + ", not " + heights);
-        require(threshold == null || threshold == 2, "--threshold is 2: the demo kills one of three members");
+                "--heights must be from " + MIN_HEIGHTS + " to " + MAX_HEIGHTS + ", not " + heights);
+        require(threshold == null || threshold == 2, "--threshold must be 2, because the demo kills one of the three members");
         PrintWriter err = err();
         LocalHomes homes = new LocalHomes(environment, Optional.ofNullable(threshold));
         Path base = homes.directory(keep);
@@ -88,7 +89,7 @@ public final class DemoCommand extends BaseCommand {
             }
             return report.held() ? ExitCode.OK.code() : ExitCode.REFUSED.code();
         } catch (IOException | RuntimeException failed) {
-            err.println("homes, logs and observations are kept: " + base);
+            err.println("home directories, logs and recorded signatures were kept in " + base);
             throw failed;
         }
     }
@@ -99,7 +100,7 @@ public final class DemoCommand extends BaseCommand {
         out.println();
         out.println(report.held() ? "PASSED: everything was signed exactly once." : "FAILED: see above.");
         if (keep != null || !report.held()) {
-            out.println("Homes, logs and observations: " + base);
+            out.println("Home directories, logs and recorded signatures: " + base);
         }
         out.println();
         out.println("For your own validator node:");
@@ -107,7 +108,7 @@ public final class DemoCommand extends BaseCommand {
         out.println("      --validator tcp://HOST:26658 --key priv_validator_key.json --out DIR");
         out.println("  raftkms start -c DIR/a/raftkms.toml                 (each member on its own host)");
         out.println("  raftkms state import -c DIR/a/raftkms.toml --chain-id ID priv_validator_state.json");
-        out.println("docs/getting-started.md goes through every step.");
+        out.println("For all steps, see docs/start/first-cluster.md.");
     }
 
     /** The directory for a cluster that a command runs on this machine itself. */
@@ -141,12 +142,12 @@ public final class DemoCommand extends BaseCommand {
                     throw new CommandException(
                             MessageCode.SOCKET_PATH_TOO_LONG,
                             SocketPath.tooLong(socket),
-                            "give --keep a directory with a shorter path");
+                            "Pass a shorter path to --keep.");
                 }
                 return base;
             } catch (IOException e) {
                 throw new CommandException(
-                        MessageCode.FILE_NOT_WRITTEN, "no directory for the demo's homes: " + Text.reason(e), e);
+                        MessageCode.FILE_NOT_WRITTEN, "cannot create the demo directory: " + Text.reason(e), e);
             }
         }
 
@@ -160,7 +161,7 @@ public final class DemoCommand extends BaseCommand {
                     .execute(Stream.concat(arguments.stream(), threshold.map(t -> "--threshold=" + t).stream())
                             .toArray(String[]::new));
             if (code != ExitCode.OK.code()) {
-                throw new IllegalStateException("cluster init ended with " + code + ": " + said);
+                throw new IllegalStateException("cluster init exited with code " + code + ": " + said);
             }
         }
 

@@ -38,12 +38,13 @@ public abstract class NodeCommand extends BaseCommand {
     public final SocketAddress listenAddress(String option, String given) {
         ValidatorAddress address = ValidatorAddress.parse(given, environment.directory())
                 .filter(parsed -> !parsed.isNoise())
-                .orElseThrow(() -> usage(option + " is tcp://HOST:PORT or unix://PATH, not " + given));
+                .orElseThrow(() -> usage(option + " must be tcp://HOST:PORT or unix://PATH, not " + given));
         if (address instanceof ValidatorAddress.Tcp tcp) {
             InetSocketAddress resolved = new InetSocketAddress(tcp.host(), tcp.port());
             if (resolved.isUnresolved()) {
                 throw new CommandException(
-                        MessageCode.ADDRESS_UNUSABLE, "cannot listen on " + given + ": the name is not known here");
+                        MessageCode.ADDRESS_UNUSABLE, "cannot listen on " + given
+                                + ": the host name cannot be resolved");
             }
             return resolved;
         }
@@ -66,7 +67,7 @@ public abstract class NodeCommand extends BaseCommand {
                 throw new CommandException(
                         MessageCode.NO_LEADER,
                         "no signer reported its key on " + addresses.get(i),
-                        "start the signer; it must be configured with this validator address");
+                        "Configure the signer with this validator address, and start it.");
             }
         }
     }
@@ -81,8 +82,8 @@ public abstract class NodeCommand extends BaseCommand {
                     : new CommandException(
                             MessageCode.ADDRESS_UNUSABLE,
                             why,
-                            "listen on an address of this machine, or on a socket path of at most "
-                                    + SocketPath.MAX_BYTES + " bytes in a directory that is there");
+                            "Listen on an address of this machine, or on a socket path of at most "
+                                    + SocketPath.MAX_BYTES + " bytes in an existing directory.");
         }
         say("waiting for a signer on " + address);
     }
@@ -95,14 +96,14 @@ public abstract class NodeCommand extends BaseCommand {
         @Option(
                 names = "--node",
                 paramLabel = "VERSION",
-                description = "Behave like nodes of this release line: v0.34, v0.38, v0.40 or v1; v0.38 unless given.")
+                description = "Simulate a node of this version: v0.34, v0.38, v0.40 or v1 (default: v0.38).")
         private String node;
 
         @Option(
                 names = "--network",
                 paramLabel = "NAME",
-                description = "Behave like nodes of this network, named as in the setting network; upstream CometBFT"
-                        + " unless given.")
+                description = "Simulate a node of this network. Use the same name as in the `network` setting"
+                        + " (default: upstream CometBFT).")
         private String network = Network.stock().name();
 
         /** Makes the settings those of the chosen kind of node. */
@@ -115,14 +116,14 @@ public abstract class NodeCommand extends BaseCommand {
             return Network.named(network)
                     .orElseThrow(() -> new ParameterException(
                             command.commandLine(),
-                            "--network is one of " + String.join(", ", known) + ", not " + network));
+                            "--network must be one of " + String.join(", ", known) + ", not " + network));
         }
 
         /** Fails if the options name no kind of node, or two. */
         void requireValid() {
             if (!network().equals(Network.stock()) && node != null) {
                 throw new ParameterException(
-                        command.commandLine(), "--network " + network + " sets the release line: leave --node out");
+                        command.commandLine(), "--network " + network + " already sets the node version; omit --node");
             }
         }
 
@@ -131,8 +132,8 @@ public abstract class NodeCommand extends BaseCommand {
             if (!dialect().readsExtensionSignatures()) {
                 throw new ParameterException(
                         command.commandLine(),
-                        "nodes of " + (node == null ? network().title() : node)
-                                + " know no vote extensions: leave --extensions out");
+                        (node == null ? network().title() : node)
+                                + " nodes do not support vote extensions; omit --extensions");
             }
         }
 
@@ -145,7 +146,7 @@ public abstract class NodeCommand extends BaseCommand {
                     Stream.of(Dialect.values()).map(Dialect::toString).toList();
             if (!known.contains(node)) {
                 throw new ParameterException(
-                        command.commandLine(), "--node is one of " + String.join(", ", known) + ", not " + node);
+                        command.commandLine(), "--node must be one of " + String.join(", ", known) + ", not " + node);
             }
             return Dialect.values()[known.indexOf(node)];
         }

@@ -13,7 +13,7 @@ public final class ThrowAwayKeyOption {
 
     @Option(
             names = "--throw-away-key",
-            description = "Confirms that the signer's key is used by no validator and never will be.")
+            description = "Confirm that no validator uses or will use the signer's key.")
     private boolean given;
 
     /** Fails early if the option is missing and there is no terminal on which to ask later. */
@@ -32,7 +32,7 @@ public final class ThrowAwayKeyOption {
         if (!given) {
             Console console = QUESTION.console();
             console.printf("The signer has key %s.%n", HexFormat.of().formatHex(publicKey));
-            console.printf("%s A validator with this key would be slashed or halt.%n", what);
+            console.printf("%s A validator with this key would be slashed or stop signing.%n", what);
             QUESTION.require(
                     "throw away", "Type \"throw away\" if no validator uses or will use this key: ", "\"throw away\"");
         }

@@ -50,10 +50,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "cert",
         description = {
-            "Show and renew the certificates of members.",
-            "To renew a certificate: `request` on the member creates a key, which stays there, and a request; `renew`"
-                    + " on the machine with the CA key issues the certificate; `install` on the member activates both"
-                    + " without a restart."
+            "Show and renew member certificates.",
+            "To renew a certificate, first run `request` on the member. Then run `renew` on the machine"
+                    + " that holds the CA key. Finally, run `install` on the member. No restart is needed."
         },
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
@@ -70,11 +69,11 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "show",
             description = {
-                "Show the certificates of a running member: its own, the CA's, and the one that every other member presents"
-                        + " now.",
-                "It makes a TLS handshake with each of them: if that fails here, a lost connection could not be restored"
-                        + " either.",
-                "The last lines are the fingerprints of this member, to compare before a key is pushed to it, and of the CA."
+                "Show the certificates of all members and the CA.",
+                "This member must be running. It performs a TLS handshake with every other member. If a"
+                        + " handshake fails, the two members cannot reconnect after losing their connection.",
+                "The last lines show the fingerprints of this member and the CA. Compare the member's"
+                        + " fingerprint before you push a key to it."
             },
             exitCodeList = {
                 ExitHelp.OK + "shown",
@@ -98,7 +97,7 @@ public final class CertificateCommand extends CommandGroup {
             add(table, report.self() + " (own)", report.own());
             for (CertificateReport.Peer peer : report.peers()) {
                 if (peer.certificate() == null) {
-                    table.row(peer.name(), "no handshake: " + peer.error(), "", "");
+                    table.row(peer.name(), "handshake failed: " + peer.error(), "", "");
                 } else {
                     add(table, peer.name(), peer.certificate());
                 }
@@ -123,15 +122,16 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "request",
             description = {
-                "Create a new key for this member's certificate, and a request to copy to the machine with the CA key.",
-                "Run it on the member: the key never leaves it. The current certificate stays active."
+                "Create a new TLS key and a certificate request.",
+                "Run this command on the member, then copy the request to the machine that holds the CA"
+                        + " key. The TLS key never leaves the member. The current certificate stays active."
             },
             exitCodeList = {
-                ExitHelp.OK + "key and request are written",
+                ExitHelp.OK + "the key and the request were written",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "a request is pending, or the files cannot be written",
-                ExitHelp.STATE + "this home has no identity"
+                ExitHelp.STATE + "the home directory has no member identity"
             })
     static final class CertificateRequestCommand extends BaseCommand {
         @Mixin
@@ -157,7 +157,8 @@ public final class CertificateCommand extends CommandGroup {
                 throw new CommandException(
                         MessageCode.FILE_EXISTS,
                         renewal.pendingKey() + " exists: the request " + renewal.requestFile() + " is pending",
-                        "install its certificate; or remove " + renewal.pendingKey() + " to begin again");
+                        "Install the certificate for the pending request, or remove " + renewal.pendingKey()
+                                + " to start over.");
             } catch (IOException e) {
                 throw new CommandException(
                         MessageCode.FILE_NOT_WRITTEN, "writing the request failed: " + Text.reason(e), e);
@@ -168,10 +169,10 @@ public final class CertificateCommand extends CommandGroup {
                     .orElse("NAME");
             result.print(new Result(renewal.requestFile().toString(), name), out -> {
                 out.println("written: " + renewal.requestFile());
-                out.println("Copy it to the machine with the CA key, and run there:");
+                out.println("Copy the request to the machine that holds the CA key, and run this command there:");
                 out.println("    raftkms cluster cert renew --ca ca --member " + name + " --request "
                         + renewal.requestFile().getFileName() + " --out " + name + ".pem");
-                out.println("Copy " + name + ".pem back, and run here:");
+                out.println("Copy " + name + ".pem back to this member, and run:");
                 out.println("    raftkms cluster cert install -c " + Text.shellWord(configuration.file()) + " " + name
                         + ".pem");
             });
@@ -183,38 +184,40 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "renew",
             description = {
-                "Issue a certificate for a member's request. Run it on the machine with the CA key, in the directory ca/ of"
-                        + " `cluster init`.",
-                "--member must name the member that made the request, otherwise the request is refused."
+                "Issue a certificate for a member's request.",
+                "Run this command on the machine that holds the CA key. `cluster init` wrote that key to"
+                        + " the ca/ directory.",
+                "The request is refused unless --member matches the member that created it."
             },
             exitCodeList = {
-                ExitHelp.OK + "the certificate is written",
+                ExitHelp.OK + "the certificate was written",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.FILE + "the certificate cannot be written, or the file exists",
                 ExitHelp.TLS + "the request or the CA directory cannot be used"
             })
     static final class CertificateRenewCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Directory with ca.pem and ca.key.")
+        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Read ca.pem and ca.key from this directory.")
         private Path ca;
 
         @Option(
                 names = "--member",
                 required = true,
                 paramLabel = "NAME",
-                description = "The member that made the request.")
+                description = "Issue the certificate for this member.")
         private String member;
 
-        @Option(names = "--request", required = true, paramLabel = "FILE", description = "Its request, member.csr.")
+        @Option(names = "--request", required = true, paramLabel = "FILE", description = "Read the request (member.csr) from this file.")
         private Path request;
 
-        @Option(names = "--out", required = true, paramLabel = "FILE", description = "The certificate; a new file.")
+        @Option(names = "--out", required = true, paramLabel = "FILE", description = "Write the certificate to this new file.")
         private Path out;
 
         @Option(
                 names = "--days",
                 paramLabel = "DAYS",
                 defaultValue = "730",
-                description = "Validity: ${DEFAULT-VALUE} days, at most that of the CA.")
+                description = "Set the validity in days (default: ${DEFAULT-VALUE}). The certificate expires no later"
+                        + " than the CA.")
         private int days;
 
         @Mixin
@@ -229,7 +232,7 @@ public final class CertificateCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            require(days >= 1 && days <= MAX_DAYS, "--days is 1 to " + MAX_DAYS);
+            require(days >= 1 && days <= MAX_DAYS, "--days must be from 1 to " + MAX_DAYS);
             CertificateAuthority authority = openAuthority(environment, ca).authority();
             CertificateRequest asked = asked(authority);
             X509Certificate certificate = authority.certify(asked, Duration.ofDays(days));
@@ -237,7 +240,7 @@ public final class CertificateCommand extends CommandGroup {
             try {
                 NewFiles.writeReadable(file, new Credential(certificate, null).certificatePem());
             } catch (FileAlreadyExistsException e) {
-                throw new CommandException(MessageCode.FILE_EXISTS, file + " exists", e);
+                throw new CommandException(MessageCode.FILE_EXISTS, file + " already exists", e);
             } catch (IOException e) {
                 throw new CommandException(
                         MessageCode.FILE_NOT_WRITTEN, "writing " + file + " failed: " + Text.reason(e), e);
@@ -251,7 +254,7 @@ public final class CertificateCommand extends CommandGroup {
             result.print(report, text -> {
                 text.println("written: " + file);
                 text.println((asked.member().isWitness() ? "witness " : "member ") + report.member() + " at "
-                        + report.host() + ", serial number " + report.serial() + ", until " + report.until());
+                        + report.host() + ", serial number " + report.serial() + ", valid until " + report.until());
             });
             return ExitCode.OK.code();
         }
@@ -264,10 +267,10 @@ public final class CertificateCommand extends CommandGroup {
                 throw new CommandException(MessageCode.CERTIFICATE_REQUEST_UNUSABLE, e.getMessage(), e);
             }
             if (!asked.member().name().equals(member)) {
-                throw refused("is of member " + asked.member().name() + ", not of " + member);
+                throw refused("is for member " + asked.member().name() + ", not for " + member);
             }
             if (!asked.clusterId().equals(authority.clusterId())) {
-                throw refused("is for cluster " + asked.clusterId() + ", and this CA is of " + authority.clusterId());
+                throw refused("is for cluster " + asked.clusterId() + ", but this CA belongs to cluster " + authority.clusterId());
             }
             return asked;
         }
@@ -281,16 +284,17 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "install",
             description = {
-                "Install the certificate that was issued for this member's request, with its key, and reload.",
-                "First checks that CA, certificate, key and member match. No call is interrupted."
+                "Install a renewed certificate and reload the member.",
+                "The command first checks that the CA, the certificate, the new TLS key and the member"
+                        + " match. Signing is not interrupted."
             },
             exitCodeList = {
-                ExitHelp.OK + "installed; active now if the member is running, otherwise from its next start",
+                ExitHelp.OK + "the certificate was installed; a stopped member uses it from its next start",
                 ExitHelp.WRONG_USAGE,
-                ExitHelp.CONFIGURATION + "the configuration has errors; installed, but not reloaded",
+                ExitHelp.CONFIGURATION + "the configuration has errors; the certificate was installed but not loaded",
                 ExitHelp.FILE + "a file cannot be read or written",
-                ExitHelp.TLS + "the certificate does not fit, or the running member refused to load it",
-                ExitHelp.STATE + "this home has no identity"
+                ExitHelp.TLS + "the certificate does not match, or the running member refused to load it",
+                ExitHelp.STATE + "the home directory has no member identity"
             })
     static final class CertificateInstallCommand extends BaseCommand {
         @Parameters(paramLabel = "CERTIFICATE", description = "The certificate that `cluster cert renew` wrote.")
@@ -340,13 +344,13 @@ public final class CertificateCommand extends CommandGroup {
                     throw new CommandException(
                             MessageCode.FILE_MISSING,
                             file + " does not exist",
-                            "name the certificate that `cluster cert renew` wrote");
+                            "Specify the certificate file that `cluster cert renew` wrote.");
                 }
                 if (e.getCause() instanceof IOException failure) {
                     throw new CommandException(
                             MessageCode.FILE_UNREADABLE,
                             file + ": " + Text.reason(failure),
-                            "name a file that this user can read, such as a copy of this one");
+                            "Make the file readable for this user, or use a readable copy.");
                 }
                 throw e;
             }
@@ -361,8 +365,8 @@ public final class CertificateCommand extends CommandGroup {
                     return new Result(false, List.of());
                 }
                 say(
-                        "The certificate is installed, but the running member refused to load it, and keeps the old one until"
-                                + " its next start:");
+                        "The certificate was installed, but the running member refused to load it. The"
+                                + " member keeps the old certificate until its next start:");
                 throw failed;
             }
         }
@@ -372,33 +376,34 @@ public final class CertificateCommand extends CommandGroup {
     @Command(
             name = "new-ca",
             description = {
-                "Create a new CA for the same cluster in a new directory. Its ca.pem also contains the old CA's"
-                        + " certificate.",
-                "First copy that ca.pem to tls/ of every member and reload each. Then renew their certificates with the new"
-                        + " CA, one by one. Finally, remove the old certificate from every ca.pem and reload."
+                "Create a new CA for the cluster.",
+                "The new ca.pem contains both the new and the old CA certificate.",
+                "First copy the new ca.pem to tls/ on every member, and reload each member. Then renew"
+                        + " the member certificates with the new CA, one at a time. Finally, remove the old CA"
+                        + " certificate from every ca.pem and reload again."
             },
             exitCodeList = {
-                ExitHelp.OK + "the directory is complete",
+                ExitHelp.OK + "the new CA was created",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.FILE + "the directory is not empty or cannot be written",
                 ExitHelp.TLS + "the old CA directory cannot be used"
             })
     static final class NewAuthorityCommand extends BaseCommand {
-        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "The old CA's directory.")
+        @Option(names = "--ca", required = true, paramLabel = "DIR", description = "Read the old CA from this directory.")
         private Path ca;
 
         @Option(
                 names = "--out",
                 required = true,
                 paramLabel = "DIR",
-                description = "Output directory; must be new or empty.")
+                description = "Write the new CA to this directory, which must be new or empty.")
         private Path out;
 
         @Option(
                 names = "--days",
                 paramLabel = "DAYS",
                 defaultValue = "3650",
-                description = "Validity of the CA: ${DEFAULT-VALUE} days.")
+                description = "Set the validity of the CA in days (default: ${DEFAULT-VALUE}).")
         private int days;
 
         @Mixin
@@ -413,7 +418,7 @@ public final class CertificateCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            require(days >= 1 && days <= MAX_DAYS, "--days is 1 to " + MAX_DAYS);
+            require(days >= 1 && days <= MAX_DAYS, "--days must be from 1 to " + MAX_DAYS);
             AuthorityDirectory old = openAuthority(environment, ca);
             Path directory = environment.path(out);
             CertificateAuthority next = write(old, directory);
@@ -423,10 +428,10 @@ public final class CertificateCommand extends CommandGroup {
                     next.credential().certificate().getNotAfter().toInstant().toString());
             result.print(report, text -> {
                 text.println("written: " + directory);
-                text.println("CA fingerprint (SHA-256): " + report.fingerprint() + ", until " + report.until());
+                text.println("CA fingerprint (SHA-256): " + report.fingerprint() + ", valid until " + report.until());
                 text.println(
-                        "Copy ca.pem to tls/ of every member and reload each before you renew the first certificate"
-                                + " with this CA.");
+                        "Before you renew any certificate with this CA, copy ca.pem to tls/ on every"
+                                + " member and reload each member.");
             });
             return ExitCode.OK.code();
         }

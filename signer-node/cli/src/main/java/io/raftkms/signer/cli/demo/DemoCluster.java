@@ -158,13 +158,14 @@ public final class DemoCluster implements AutoCloseable {
             TimeUnit.MILLISECONDS.sleep(CHECK_MILLIS);
         }
         throw new CommandException(
-                MessageCode.NO_LEADER, "no member leads after " + READY_SECONDS + " s; see " + directory + "/*.log");
+                MessageCode.NO_LEADER, "no leader was elected within " + READY_SECONDS + " s; see " + directory
+                        + "/*.log");
     }
 
     private void requireAlive(String name) {
         if (!members.get(name).isAlive()) {
             throw new CommandException(
-                    MessageCode.NO_LEADER, "member " + name + " ended; see " + directory.resolve(name + ".log"));
+                    MessageCode.NO_LEADER, "member " + name + " exited; see " + directory.resolve(name + ".log"));
         }
     }
 
@@ -188,7 +189,7 @@ public final class DemoCluster implements AutoCloseable {
         if (reading instanceof ConfigurationReading.Valid valid) {
             return new AdminClient(valid.configuration().admin().socket());
         }
-        throw new IllegalStateException("the demo wrote a configuration that is not valid: " + home(name));
+        throw new IllegalStateException("the demo wrote an invalid configuration: " + home(name));
     }
 
     @Override

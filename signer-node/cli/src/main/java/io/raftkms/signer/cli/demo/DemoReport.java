@@ -40,7 +40,7 @@ public record DemoReport(
                 out,
                 "offline check",
                 violations.isEmpty()
-                        ? checked + " signatures, no height/round/step signed twice, all verify"
+                        ? checked + " signatures, all valid, no height/round/step signed twice"
                         : violations.size() + " violations");
         violations.forEach(violation -> out.println("    " + violation));
     }

@@ -80,7 +80,7 @@ public final class DemoRun {
                 tell("starting three members");
                 cluster.start();
                 String leader = cluster.enrol(CHAIN);
-                tell("member " + leader + " leads; the key is enrolled");
+                tell("member " + leader + " is the leader; the key is enrolled");
                 validator.refreshPublicKey();
                 CompletableFuture<String> killed = new CompletableFuture<>();
                 BenchReport.Asked asked = new BenchReport.Asked(CHAIN, 1, heights, SIGNATURES_PER_SECOND, 0);
@@ -119,7 +119,7 @@ public final class DemoRun {
         try {
             String leader = cluster.killLeader();
             failover.killed();
-            tell("killed member " + leader + ", which led");
+            tell("killed member " + leader + ", the leader");
             killed.complete(leader);
         } catch (InterruptedException | RuntimeException failed) {
             killed.completeExceptionally(failed);

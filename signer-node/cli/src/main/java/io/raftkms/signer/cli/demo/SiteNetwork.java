@@ -149,7 +149,7 @@ public final class SiteNetwork implements AutoCloseable {
             Process keeper = new ProcessBuilder("unshare", "--net", "sh", "-c", "echo; exec cat").start();
             keepers.add(keeper);
             if (keeper.getInputStream().read() < 0) {
-                throw new IOException("unshare made no network namespace");
+                throw new IOException("unshare did not create a network namespace");
             }
             run(List.of(), "ip link set " + name + " netns " + keeper.pid());
         }

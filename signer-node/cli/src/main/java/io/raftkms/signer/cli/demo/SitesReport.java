@@ -26,7 +26,8 @@ public record SitesReport(String schema, int roundTripMs, List<Stage> stages) im
 
     @Override
     public void print(PrintWriter out) {
-        out.println("Three sites, " + roundTripMs + " ms there and back; the validator node is beside member a.");
+        out.println("Three sites with a round-trip time of " + roundTripMs
+                + " ms. The validator node is next to member a.");
         out.println();
         line(out, "", "leader", "link", "p50 ms", "p99 ms");
         for (Stage stage : stages) {

@@ -156,11 +156,11 @@ public final class SitesRun {
 
         List<SitesReport.Stage> stages = new ArrayList<>();
         long height = 1;
-        tell("members b and c sign; the node is beside a, which is stopped");
+        tell("members b and c are signing; the node is next to member a, which is stopped");
         stages.add(stage("without member a", cluster, load(validator, first, height, HEIGHTS_TO_MEASURE)));
         height += HEIGHTS_TO_MEASURE;
         cluster.start("a", command.apply("a"));
-        tell("member a starts again; the node asks on for a minute");
+        tell("restarting member a; the node keeps requesting signatures for one minute");
         load(validator, first, height, HEIGHTS_TO_SETTLE);
         height += HEIGHTS_TO_SETTLE;
         stages.add(stage("a minute after it is back", cluster, load(validator, first, height, HEIGHTS_TO_MEASURE)));
@@ -176,7 +176,7 @@ public final class SitesRun {
     private static SitesReport.Stage stage(String when, DemoCluster cluster, BenchReport load)
             throws InterruptedException {
         ClusterReport report = cluster.report(cluster.awaitLeader())
-                .orElseThrow(() -> new CommandException(MessageCode.NO_LEADER, "the leader does not answer"));
+                .orElseThrow(() -> new CommandException(MessageCode.NO_LEADER, "the leader is unreachable"));
         String link = report.members().stream()
                 .filter(member -> member.facts() != null
                         && member.facts().links().stream()
@@ -206,7 +206,7 @@ public final class SitesRun {
     private static void replace(Path file, String text, String by) throws IOException {
         String content = Files.readString(file);
         if (!content.contains(text)) {
-            throw new IllegalStateException(file + " has no " + text);
+            throw new IllegalStateException(file + " does not contain " + text);
         }
         Files.writeString(file, content.replace(text, by));
     }

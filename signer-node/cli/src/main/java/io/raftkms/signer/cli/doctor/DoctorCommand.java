@@ -39,17 +39,19 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "doctor",
         description = {
-            "Check this machine and a member's files, before its first start or while it runs. Changes nothing.",
-            "Each line is PASS, WARN or FAIL, with what to do. Measures the disk (200 small writes) and the round trip"
-                    + " to the other members, and names the `profile` that fits. Never connects to a validator node:"
-                    + " that would take its signer away for seconds.",
-            "With a relay.toml, check the relay: its files, whether each member accepts it, and its links."
+            "Check this machine and a member's files for problems.",
+            "Run this command before the first start or while the member is running. It changes nothing.",
+            "Each check prints PASS, WARN or FAIL, with advice. The command measures the disk (200 small"
+                    + " writes) and the round-trip time to the other members, and recommends a `profile`. It never"
+                    + " connects to a validator node, because that would interrupt signing for several seconds.",
+            "With a relay.toml, the command checks the relay's files and links, and whether each member"
+                    + " accepts the relay."
         },
         exitCodeList = {
-            ExitHelp.OK + "no FAIL",
+            ExitHelp.OK + "no check failed",
             ExitHelp.WRONG_USAGE,
-            ExitHelp.FOUND + "a FAIL",
-            "10-24, 32:likewise; a start or another command would end with this code"
+            ExitHelp.FOUND + "a check failed",
+            "10-24, 32:a check failed; `start` or another command would exit with the same code"
         })
 public final class DoctorCommand extends BaseCommand {
     /** A file that is no configuration at all can have thousands of errors. */
@@ -124,8 +126,8 @@ public final class DoctorCommand extends BaseCommand {
             if (silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING) {
                 findings.add(Finding.warn(
                         "enrolment",
-                        "not compared with the keys: no member runs here",
-                        "run this command again after the start"));
+                        "not checked, because the member is not running",
+                        "run this command again after you start the member"));
             } else {
                 add(findings, "cluster", silent);
             }

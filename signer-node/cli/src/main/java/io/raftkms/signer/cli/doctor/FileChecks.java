@@ -76,9 +76,8 @@ final class FileChecks {
                     KEYS,
                     configuration.isWitness() && configuration.keys().isEmpty()
                             ? "none: this member is a witness"
-                            : configuration.keys().size() + " consensus and "
-                                    + configuration.identityFiles().size()
-                                    + " connection keys: whole, and private to this user"));
+                            : configuration.keys().size() + " consensus and " + configuration.identityFiles().size()
+                                    + " connection keys: intact, and readable only by this user"));
         }
         files.shares().forEach(text -> findings.add(Finding.pass("threshold", text)));
         try {
@@ -144,7 +143,7 @@ final class FileChecks {
                 .min(Comparator.comparing(CertificateFacts::until))
                 .orElseThrow();
         long days = Duration.between(clock.instant(), first.until()).toDays();
-        String text = "names and key fit; valid until " + first.until() + ", for " + days + " days";
+        String text = "names and key match; valid until " + first.until() + " (" + days + " days left)";
         if (days > DAYS_TO_RENEW) {
             return Finding.pass(CERTIFICATES, text);
         }
@@ -153,7 +152,7 @@ final class FileChecks {
                 text,
                 first.equals(own)
                         ? "raftkms cluster cert request -c " + Text.shellWord(configuration.file())
-                        : "raftkms cluster cert new-ca, where the CA's key is");
+                        : "run raftkms cluster cert new-ca on the machine that holds the CA key");
     }
 
     /**
@@ -171,7 +170,7 @@ final class FileChecks {
             try {
                 return finding(data, Files.getOwner(data));
             } catch (IOException | UnsupportedOperationException e) {
-                String why = e instanceof IOException io ? Text.reason(io) : "its file system knows no owners";
+                String why = e instanceof IOException io ? Text.reason(io) : "its file system does not support file owners";
                 return Finding.fail(
                         CHECK, data + " cannot be examined: " + why, "run this command as the member's user");
             }
@@ -181,20 +180,20 @@ final class FileChecks {
             if (!Files.isWritable(data)) {
                 return Finding.fail(
                         CHECK,
-                        data + " belongs to " + owner.getName() + ", and this user cannot write in it",
-                        "sudo -u " + Text.shellWord(owner.getName()) + " raftkms doctor …, as the member's user");
+                        data + " belongs to " + owner.getName() + ", and the current user cannot write to it",
+                        "run this command as the member's user, with sudo -u " + Text.shellWord(owner.getName()));
             }
             Search search = new Search(owner);
             Files.walkFileTree(data, search);
             if (search.found().isPresent()) {
                 return Finding.fail(
                         CHECK,
-                        search.found().get() + " does not belong to " + owner.getName() + " like " + data,
+                        search.found().get() + " does not belong to " + owner.getName() + ", the owner of " + data,
                         "chown -R " + Text.shellWord(owner.getName()) + " " + Text.shellWord(data));
             }
             return OWNERS.containsAll(Files.getPosixFilePermissions(data))
-                    ? Finding.pass(CHECK, data + " belongs to " + owner.getName() + " alone")
-                    : Finding.warn(CHECK, data + " is open to other users", "chmod 700 " + Text.shellWord(data));
+                    ? Finding.pass(CHECK, data + " is accessible only to " + owner.getName())
+                    : Finding.warn(CHECK, data + " is accessible to other users", "chmod 700 " + Text.shellWord(data));
         }
 
         /** Looks for the first file of another owner. */
@@ -261,10 +260,10 @@ final class FileChecks {
             String text = free / MEBIBYTE + " MiB are free for data/";
             if (free < limits.floorFree()) {
                 String floor = limits.floorFree() / MEBIBYTE + " MiB";
-                return Finding.fail(SPACE, text + "; below " + floor + " the member does not lead", "free some space");
+                return Finding.fail(SPACE, text + "; the member gives up leadership below " + floor, "free up disk space");
             }
             return free < limits.warnFree()
-                    ? Finding.warn(SPACE, text, "free some space before the member stops leading")
+                    ? Finding.warn(SPACE, text, "free up disk space before the member has to give up leadership")
                     : Finding.pass(SPACE, text);
         }
 
@@ -283,18 +282,18 @@ final class FileChecks {
                     Locale.ROOT, "%s, p50 %.2f ms, p99 %.2f ms", type, millis(disk.median()), millis(disk.p99()));
             if (IN_MEMORY.contains(type)) {
                 return Finding.fail(
-                        FSYNC, text + "; a reboot empties it, and the member must be replaced", "put data/ on a disk");
+                        FSYNC, text + "; a reboot erases this file system, and the member must then be replaced", "put data/ on a disk");
             }
             if (OVER_THE_NETWORK.contains(type)) {
                 return Finding.fail(
                         FSYNC,
-                        text + "; a network file system can forget what it has confirmed",
+                        text + "; a network file system can lose fsynced data",
                         "put data/ on a local disk");
             }
             boolean slow =
                     disk.median().compareTo(SLOW_MEDIAN) > 0 || disk.p99().compareTo(SLOW_P99) > 0;
             return slow
-                    ? Finding.warn(FSYNC, text + "; each signature waits for it", "use a faster disk, for data/ alone")
+                    ? Finding.warn(FSYNC, text + "; every signature waits for an fsync", "put data/ on a faster, dedicated disk")
                     : Finding.pass(FSYNC, text);
         }
 
@@ -317,10 +316,11 @@ final class FileChecks {
         List<Finding> against(ClusterReport status) {
             List<Finding> findings = new ArrayList<>();
             findings.add(signing(status));
+            String showStatus = "raftkms cluster status -c " + Text.shellWord(configuration.file());
             status.verdict()
                     .warnings()
                     .forEach(warning ->
-                            findings.add(Finding.warn("cluster", warning, "raftkms cluster status -c FILE")));
+                            findings.add(Finding.warn("cluster", warning, showStatus)));
             // The status covers the chains that the cluster defines. For them, a sealed key can be as intended.
             AcceptedDefinitions defined = AcceptedDefinitions.read(new DataDirectory(configuration.dataDirectory()));
             keys().filter(key -> defined.chain(key.chainId()).isEmpty())
@@ -331,10 +331,10 @@ final class FileChecks {
 
         private static Finding signing(ClusterReport status) {
             if (!status.ready()) {
-                return Finding.fail("cluster", "a vote would not be signed: " + status.cause(), status.next());
+                return Finding.fail("cluster", "the cluster cannot sign: " + status.cause(), status.next());
             }
             SigningVerdict verdict = status.verdict();
-            String runs = "member " + status.self() + " runs, and a vote would be signed";
+            String runs = "member " + status.self() + " is running, and the cluster is ready to sign";
             return verdict.signing()
                     ? Finding.pass("cluster", runs)
                     : Finding.warn("cluster", runs + ", but " + verdict.cause(), verdict.next());
@@ -353,7 +353,7 @@ final class FileChecks {
             }
             if (ofChain.stream().anyMatch(key -> !key.state().equals("sealed"))) {
                 String detail = "the file holds key " + ConsensusPublicKey.brief(own.publicKey()) + " for chain "
-                        + own.chainId() + ", but another one is enrolled there";
+                        + own.chainId() + ", but a different key is enrolled";
                 return Finding.fail(CHECK, Failure.of(MessageCode.KEY_NOT_ENROLLED, detail));
             }
             return Finding.warn(
@@ -369,7 +369,7 @@ final class FileChecks {
             String text = "key " + key.address() + " is " + key.state() + " on chain " + key.chainId()
                     + ", last position " + Text.mark(key.mark());
             return switch (key.state()) {
-                case "sealed" -> Finding.fail(CHECK, text, "docs/life-cycle.md says how a sealed key comes back");
+                case "sealed" -> Finding.fail(CHECK, text, "to use a sealed key again, see docs/operate/chains/move-out.md");
                 case "paused" -> Finding.warn(CHECK, text, "raftkms resume" + options);
                 default -> Finding.pass(CHECK, text);
             };

@@ -40,25 +40,24 @@ final class MachineChecks {
     }
 
     private static Finding files(OptionalLong most) {
-        String fix = "LimitNOFILE=65536 in the unit, or ulimit -n 65536 before the start";
+        String fix = "set LimitNOFILE=65536 in the systemd unit, or run ulimit -n 65536 before you start the member";
         if (most.isEmpty()) {
-            return Finding.warn(FILES, "this system does not tell the limit to this user", fix);
+            return Finding.warn(FILES, "this user cannot read the limit", fix);
         }
         String text = most.getAsLong() == Long.MAX_VALUE ? "no limit" : "at most " + most.getAsLong();
         return most.getAsLong() < LEAST_FILES ? Finding.warn(FILES, text, fix) : Finding.pass(FILES, text);
     }
 
     private static Finding swap(OptionalLong bytes) {
-        String fix = "MemorySwapMax=0 in the unit, as deploy/systemd/raftkms.service has it, or swapoff -a";
+        String fix = "set MemorySwapMax=0 in the systemd unit (see deploy/systemd/raftkms.service), or run swapoff -a";
         if (bytes.isEmpty()) {
-            return Finding.warn(SWAP, "this system does not tell whether it swaps", fix);
+            return Finding.warn(SWAP, "cannot determine whether swap is enabled", fix);
         }
         return bytes.getAsLong() == 0
                 ? Finding.pass(SWAP, "none for this process")
                 : Finding.warn(
                         SWAP,
-                        bytes.getAsLong() / MEBIBYTE + " MiB: a key can get to the disk, and a member that was swapped"
-                                + " out answers late",
+                        bytes.getAsLong() / MEBIBYTE + " MiB; swapping can write keys to disk and slow down the member",
                         fix);
     }
 
@@ -66,13 +65,13 @@ final class MachineChecks {
         if (quota.isEmpty()) {
             return Finding.pass(PROCESSORS, "no quota");
         }
-        String text = String.format(Locale.ROOT, "the control group allows %.2f", quota.getAsDouble());
+        String text = String.format(Locale.ROOT, "the cgroup allows %.2f CPUs", quota.getAsDouble());
         return quota.getAsDouble() >= 1
                 ? Finding.pass(PROCESSORS, text)
                 : Finding.warn(
                         PROCESSORS,
-                        text + "; once that is used up, the member stands still, and others take it for dead",
-                        "allow at least 1: CPUQuota=100% in the unit, --cpus 1 for a container");
+                        text + "; when the quota is used up, the member is suspended and appears to be down",
+                        "allow at least one CPU: set CPUQuota=100% in the systemd unit, or --cpus 1 for a container");
     }
 
     /**
@@ -82,7 +81,7 @@ final class MachineChecks {
     static final class ClockCheck {
         private static final String CHECK = "clock";
         private static final double MOST_SECONDS = 1;
-        private static final String FIX = "let NTP set it: apt-get install chrony";
+        private static final String FIX = "synchronize the clock with NTP: apt-get install chrony";
 
         /** {@code chronyc -c tracking}: the columns of the offset in seconds, and of the state of the clock. */
         private static final int OFFSET = 4;
@@ -102,7 +101,7 @@ final class MachineChecks {
                     .or(() -> programs.apply(List.of("timedatectl", "show", "--property=NTPSynchronized", "--value"))
                             .flatMap(ClockCheck::ofSystemd))
                     .orElseGet(() -> Finding.warn(
-                            CHECK, "neither chronyc nor timedatectl tells whether this clock is right", FIX));
+                            CHECK, "cannot check the clock with chronyc or timedatectl", FIX));
         }
 
         private static Optional<Finding> ofChrony(String line) {
@@ -111,10 +110,10 @@ final class MachineChecks {
                 return Optional.empty();
             }
             if (columns[STATE].startsWith("Not")) {
-                return Optional.of(Finding.warn(CHECK, "chrony has no source that it trusts", "chronyc sources"));
+                return Optional.of(Finding.warn(CHECK, "chrony is not synchronized to a time source", "chronyc sources"));
             }
             double seconds = Math.abs(Double.parseDouble(columns[OFFSET]));
-            String text = String.format(Locale.ROOT, "%.3f ms off, says chrony", seconds * 1000);
+            String text = String.format(Locale.ROOT, "%.3f ms offset, according to chrony", seconds * 1000);
             return Optional.of(
                     seconds <= MOST_SECONDS
                             ? Finding.pass(CHECK, text)
@@ -123,8 +122,8 @@ final class MachineChecks {
 
         private static Optional<Finding> ofSystemd(String answer) {
             return switch (answer) {
-                case "yes" -> Optional.of(Finding.pass(CHECK, "set by NTP, says timedatectl"));
-                case "no" -> Optional.of(Finding.warn(CHECK, "not set by NTP, says timedatectl", FIX));
+                case "yes" -> Optional.of(Finding.pass(CHECK, "synchronized with NTP, according to timedatectl"));
+                case "no" -> Optional.of(Finding.warn(CHECK, "not synchronized with NTP, according to timedatectl", FIX));
                 default -> Optional.empty();
             };
         }

@@ -90,14 +90,15 @@ final class PeerChecks {
                 "votes",
                 String.format(
                                 Locale.ROOT,
-                                "if this member leads, a majority is %.1f ms away; ",
+                                "the round trip from this member to a majority takes %.1f ms; ",
                                 wait.toNanos() / RoundTrip.NANOS_PER_MILLI)
                         + (slow.isEmpty()
                                 ? configuration.shareFiles().isEmpty()
-                                        ? "guessed votes do not wait for it"
-                                        : "a threshold key waits for it once; guess_votes saves that with 2 of 3 or 3 of 5"
-                                : "guess_votes could save that for votes on " + slow
-                                        + ": see \"Votes without a round trip\" in docs/getting-started.md")));
+                                        ? "guessed votes avoid this delay"
+                                        : "a threshold key needs one round trip, which guess_votes avoids"
+                                                + " with 2 of 3 or 3 of 5 shares"
+                                : "guess_votes could avoid this delay for votes on " + slow
+                                        + "; see docs/operate/guess-votes.md")));
     }
 
     private Finding check(MemberSettings.Member member, Optional<MemberTls> tls) {
@@ -108,9 +109,9 @@ final class PeerChecks {
         if (forbidden.isPresent()) {
             return Finding.warn(
                     check,
-                    "not measured: its port " + forbidden.get() + " is also the port of a validator node, to which this"
-                            + " command never connects",
-                    "give the member another port on all members");
+                    "not measured: port " + forbidden.get()
+                            + " is also a validator node's port, and this command never connects to a node",
+                    "choose a different port for that member, and set it on all members");
         }
         try {
             RoundTrip raft = RoundTrip.to(member.host(), member.raftPort());
@@ -125,14 +126,15 @@ final class PeerChecks {
                     ? withTls(check, text, member, tls)
                     : Finding.warn(
                             check,
-                            text + "; its host refuses port " + (raft.open() ? member.peerPort() : member.raftPort()),
-                            "start it there: systemctl start raftkms, or raftkms start -c FILE as its user; the first start of a cluster needs all members");
+                            text + "; connection refused on port " + (raft.open() ? member.peerPort() : member.raftPort()),
+                            "start that member on its host with systemctl start raftkms or raftkms"
+                                    + " start; all members must be running for the first start of a cluster");
         } catch (IOException e) {
             return Finding.fail(
                     check,
-                    member.host() + " does not answer: " + e.getMessage(),
-                    "check host name, network and firewall: ports " + member.raftPort() + " and " + member.peerPort()
-                            + " there must be open to this member");
+                    member.host() + " is unreachable: " + e.getMessage(),
+                    "check the host name, network and firewall; this member must be able to reach ports "
+                            + member.raftPort() + " and " + member.peerPort() + " on that host");
         }
     }
 
@@ -143,23 +145,24 @@ final class PeerChecks {
 
     private static Finding withTls(String check, String text, MemberSettings.Member member, Optional<MemberTls> tls) {
         if (tls.isEmpty()) {
-            return Finding.warn(check, text + "; TLS not tried", "correct this member's certificates first");
+            return Finding.warn(check, text + "; TLS not tested", "fix this member's certificates first");
         }
         try {
             CertificateFacts shown = tls.get().handshakeWith(member, RoundTrip.LIMIT);
-            return Finding.pass(check, text + "; TLS works, its certificate is valid until " + shown.until());
+            return Finding.pass(check, text + "; TLS works, certificate valid until " + shown.until());
         } catch (SocketTimeoutException silent) {
             // The system accepts connections for a process that stands still.
             return Finding.fail(
                     check,
-                    text + "; its port is open, but nothing answers there: the process is frozen, or far too slow",
-                    "look at it on its host: is it stopped, out of memory, or waiting for its disk? If it stays so, start"
-                            + " it again");
+                    text + "; the port is open but does not respond, so the process is frozen or overloaded",
+                    "check whether that member is suspended, out of memory or waiting for its disk;"
+                            + " restart it if it does not recover");
         } catch (IOException e) {
             return Finding.fail(
                     check,
                     text + "; TLS fails: " + e.getMessage(),
-                    "both need a certificate of the same CA and a clock that is right; see tls/ca.pem on both");
+                    "check that both members have a correct clock and certificates from the same CA"
+                            + " (compare tls/ca.pem)");
         }
     }
 
@@ -260,7 +263,8 @@ final class PeerChecks {
         Finding judge(Duration farthest, Timeouts configured) {
             String text = String.format(
                     Locale.ROOT,
-                    "\"%s\" fits: the farthest voter is %.1f ms away; in force are %d to %d ms",
+                    "\"%s\" is recommended: the round trip to the farthest voting member takes %.1f ms;"
+                            + " the current election timeout is %d to %d ms",
                     this,
                     farthest.toNanos() / RoundTrip.NANOS_PER_MILLI,
                     configured.min().toMillis(),
@@ -297,7 +301,7 @@ final class PeerChecks {
             if (here.test(self.host())) {
                 return Optional.empty();
             }
-            String home = "this is the home of member " + self.id().name() + " at " + self.host();
+            String home = "this is the home directory of member " + self.id().name() + " at " + self.host();
             return Optional.of(cluster.members().stream()
                     .filter(other -> !other.id().equals(self.id()) && here.test(other.host()))
                     .findFirst()
@@ -305,11 +309,12 @@ final class PeerChecks {
                             CHECK,
                             home + ", but this machine has the address of member "
                                     + other.id().name() + ", " + other.host(),
-                            "put each home on its own host; never start one home in two places"))
+                            "put each home directory on its own host; never start the same member in two places"))
                     .orElseGet(() -> Finding.warn(
                             CHECK,
-                            home + ", which is no address of this machine",
-                            "right behind NAT or in a container; otherwise put the home on its own host")));
+                            home + ", which is not an address of this machine",
+                            "this is normal behind NAT or in a container; otherwise, move the home"
+                                    + " directory to the member's host")));
         }
 
         private static boolean isHere(String host) {

@@ -75,7 +75,7 @@ final class RelayChecks {
         } catch (IOException e) {
             return Finding.warn(
                     "member",
-                    member + " cannot be reached: " + PlainCause.of(e),
+                    member + " is unreachable: " + PlainCause.of(e),
                     "start that member, or open its peer port to this host");
         }
         try {
@@ -88,7 +88,7 @@ final class RelayChecks {
                     ? Finding.warn(
                             "member",
                             "the certificate of " + member + " is not trusted: " + PlainCause.of(e),
-                            "compare the address and tls/ca.pem with those of the members")
+                            "check the member's address, and compare tls/ca.pem on the relay and the member")
                     : Finding.warn(
                             "member",
                             member + " has not accepted this relay: " + PlainCause.of(e),
@@ -98,8 +98,8 @@ final class RelayChecks {
 
     private static String advice(RelayIdentity own) {
         return own.selfSigned()
-                ? "unless the relay is revoked, admit it on a member: " + own.admittingCommand()
-                : "read the log of that member";
+                ? "if you have not revoked the relay, admit it by running this command on a member: " + own.admittingCommand()
+                : "check that member's log";
     }
 
     private void process() {
@@ -111,8 +111,8 @@ final class RelayChecks {
                     silent.failures().get(0).code() == MessageCode.MEMBER_NOT_RUNNING
                             ? Finding.warn(
                                     "relay",
-                                    "its links are not checked: no relay answers on " + relay.socket(),
-                                    "run this command again after the start, as the relay's user")
+                                    "links not checked, because no relay is listening on " + relay.socket(),
+                                    "start the relay, then run this command again as the relay's user")
                             : Finding.fail("relay", silent.failures().get(0)));
             return;
         }

@@ -53,7 +53,7 @@ import picocli.CommandLine.Parameters;
 /** {@code raftkms drill}. */
 @Command(
         name = "drill",
-        description = "Practise failures on a live cluster.",
+        description = "Rehearse failures on a live cluster.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {DrillFailoverCommand.class, DrillSiteCommand.class})
 public final class DrillCommand extends CommandGroup {
@@ -72,35 +72,35 @@ public final class DrillCommand extends CommandGroup {
                 names = "--recover-within",
                 paramLabel = "SECONDS",
                 description =
-                        "How long it may take after a failure until every member is ready again; 120 unless given.")
+                        "Wait this long after a failure for every member to become ready (default: 120).")
         long recoverSeconds = 120;
 
         @Option(
                 names = "--late",
                 paramLabel = "MS",
-                description = "An answer that takes longer counts as late; 1000 unless given.")
+                description = "Count a response as late if it takes longer than this (default: 1000).")
         long lateMillis = 1000;
 
         @Option(
                 names = "--load",
                 paramLabel = "ADDRESS",
-                description = "If no validator uses the cluster yet: act as the node at this [[validator]] address, and"
-                        + " request twenty signatures per second. Needs --chain-id.")
+                description = "Simulate a node at this [[validator]] address, and request 20 signatures per second."
+                        + " Use this only if no validator uses the cluster yet. Requires --chain-id.")
         String address;
 
-        @Option(names = "--chain-id", paramLabel = "ID", description = "The chain that --load requests signatures for.")
+        @Option(names = "--chain-id", paramLabel = "ID", description = "Request the signatures of --load for this chain.")
         String chainId;
 
         @Mixin
         ThrowAwayKeyOption throwAway;
 
-        @Option(names = "--yes", description = "Start without asking.")
+        @Option(names = "--yes", description = "Start without asking for confirmation.")
         boolean yes;
 
         @Option(
                 names = "--report",
                 paramLabel = "FILE",
-                description = "Report file, as JSON; raftkms-drill-TIME.json in the current directory unless given.")
+                description = "Write the JSON report to this file (default: raftkms-drill-TIME.json in the current directory).")
         Path reportFile;
 
         @Mixin
@@ -114,8 +114,8 @@ public final class DrillCommand extends CommandGroup {
         final Path prepare(Instant now) {
             require(
                     recoverSeconds >= 1 && recoverSeconds <= MOST_RECOVER_SECONDS,
-                    "--recover-within is 1 to " + MOST_RECOVER_SECONDS);
-            require(lateMillis >= 1, "--late is 1 or more");
+                    "--recover-within must be from 1 to " + MOST_RECOVER_SECONDS);
+            require(lateMillis >= 1, "--late must be at least 1");
             Path file = environment.path(
                     reportFile == null ? Path.of("raftkms-drill-" + IN_NAME.format(now) + ".json") : reportFile);
             requireWritable(file);
@@ -125,13 +125,13 @@ public final class DrillCommand extends CommandGroup {
         /** Checked before the drill, so that its report is not lost afterwards. */
         private static void requireWritable(Path file) {
             if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-                throw new CommandException(MessageCode.FILE_EXISTS, "the report, " + file + ", already exists.");
+                throw new CommandException(MessageCode.FILE_EXISTS, "the report file " + file + " already exists.");
             }
             Path directory = file.getParent();
             if (!Files.isWritable(directory)) {
                 throw new CommandException(
                         MessageCode.FILE_NOT_WRITTEN,
-                        "the report, " + file + ": " + directory + " cannot be written to");
+                        "cannot write the report " + file + ": " + directory + " is not writable");
             }
         }
 
@@ -158,16 +158,16 @@ public final class DrillCommand extends CommandGroup {
             if (load == null && drill.signedLastMinute() == 0) {
                 throw new CommandException(
                         MessageCode.DRILL_REFUSED,
-                        "no vote was signed in the last minute, so no gap could be measured",
-                        "start the validator node; or, with a throw-away key, let the drill request signatures: --load"
-                                + " tcp://HOST:PORT --chain-id ID");
+                        "no vote was signed in the last minute, so the drill has nothing to measure",
+                        "Start the validator node. With a throw-away key, you can simulate a node"
+                                + " instead: add --load and --chain-id.");
             }
         }
 
         /** Says what will happen, and asks for confirmation unless an option gives it. */
         final void confirm(ClusterReport before, LocalMembers members, String... plan) {
-            say("Cluster " + before.clusterId() + ", " + before.members().size() + " members, " + before.leader()
-                    + " leads; on this host: " + String.join(", ", members.names()) + ".");
+            say("Cluster " + before.clusterId() + " has " + before.members().size() + " members, and "
+                    + before.leader() + " is the leader. Members on this host: " + String.join(", ", members.names()) + ".");
             List.of(plan).forEach(this::say);
             if (!yes) {
                 new TerminalQuestion(MessageCode.DRILL_NOT_CONFIRMED, "--yes")
@@ -184,7 +184,8 @@ public final class DrillCommand extends CommandGroup {
             awaitSigners(List.of(load.node), List.of(address));
             byte[] publicKey = load.node.publicKey().bytes().toByteArray();
             throwAway.confirm(
-                    "The drill requests every height from the high-water mark on, on chain " + chainId + ".",
+                    "The drill requests signatures on chain " + chainId
+                            + " for consecutive heights above the high-water mark.",
                     publicKey);
             long height = members.ledger().map(LedgerReport::keys).orElse(List.of()).stream()
                     .filter(one -> one.chainId().equals(chainId))
@@ -196,8 +197,8 @@ public final class DrillCommand extends CommandGroup {
             if (!drill.awaitSigned(LOAD_SIGNED, LOAD_START)) {
                 throw new CommandException(
                         MessageCode.DRILL_REFUSED,
-                        "the drill's own load got no " + LOAD_SIGNED + " signatures within " + LOAD_START.toSeconds()
-                                + " s");
+                        "the simulated node received fewer than " + LOAD_SIGNED + " signatures within "
+                                + LOAD_START.toSeconds() + " s");
             }
         }
 
@@ -207,7 +208,7 @@ public final class DrillCommand extends CommandGroup {
             } catch (IOException e) {
                 throw new CommandException(
                         MessageCode.FILE_NOT_WRITTEN,
-                        "the report, " + file + ": " + Text.reason(e) + "\n" + AdminJson.text(report),
+                        "cannot write the report " + file + ": " + Text.reason(e) + "\n" + AdminJson.text(report),
                         e);
             }
         }
@@ -217,23 +218,22 @@ public final class DrillCommand extends CommandGroup {
     @Command(
             name = "failover",
             description = {
-                "Take leadership from the leader of a live cluster, round by round, and measure the effect on validator"
-                        + " nodes.",
-                "Shows the plan and asks first. Starts only if every member is running and ready, waits for that after"
-                        + " every round, and stops at the first round without recovery.",
-                "If the leader is to be killed and is on another host, the drill shows the command to run there, and waits"
-                        + " for it."
+                "Force a failover and measure the effect on validator nodes.",
+                "The drill shows its plan and asks for confirmation. Before each round, every member"
+                        + " must be running and ready. The drill stops if the cluster does not recover from a"
+                        + " round.",
+                "To kill a leader on another host, the drill prints a command and waits for you to run it there."
             },
             exitCodeList = {
-                ExitHelp.OK + "every round recovered and no vote was late",
+                ExitHelp.OK + "the cluster recovered from every round, and no vote was late",
                 ExitHelp.WRONG_USAGE,
                 ExitHelp.BAD_CONFIGURATION,
                 ExitHelp.FILE + "the report file already exists, or cannot be written",
                 ExitHelp.NOT_RUNNING,
                 ExitHelp.REFUSED
-                        + "refused: a member is down or not ready, nobody asks for votes, or nobody confirmed it",
-                ExitHelp.FOUND + "every round recovered, but votes were late, unanswered or lost",
-                ExitHelp.NO_LEADER + "a round did not recover, or nobody ran the command for the leader's host"
+                        + "a member is down or not ready, no node is requesting votes, or the drill was not confirmed",
+                ExitHelp.FOUND + "the cluster recovered from every round, but votes were late, unanswered or lost",
+                ExitHelp.NO_LEADER + "the cluster did not recover, or the printed command was not run on the leader's host"
             })
     static final class DrillFailoverCommand extends LiveDrill {
         private static final int MOST_ROUNDS = 1000;
@@ -242,11 +242,11 @@ public final class DrillCommand extends CommandGroup {
                 names = "--kind",
                 paramLabel = "KIND",
                 description =
-                        "transfer, step-down or kill; transfer unless given. kill ends the leader's process, and its"
-                                + " supervisor must start it again.")
+                        "Choose the kind of failover: transfer, step-down or kill (default: transfer)."
+                                + " After a kill, the service manager must restart the member.")
         private String kindWord = FailoverKind.TRANSFER.toString();
 
-        @Option(names = "--rounds", paramLabel = "N", description = "Number of rounds; 3 unless given.")
+        @Option(names = "--rounds", paramLabel = "N", description = "Run this many rounds (default: 3).")
         private int rounds = 3;
 
         DrillFailoverCommand(Environment environment) {
@@ -255,9 +255,9 @@ public final class DrillCommand extends CommandGroup {
 
         @Override
         public Integer call() throws IOException, InterruptedException {
-            require(rounds >= 1 && rounds <= MOST_ROUNDS, "--rounds is 1 to " + MOST_ROUNDS);
+            require(rounds >= 1 && rounds <= MOST_ROUNDS, "--rounds must be from 1 to " + MOST_ROUNDS);
             FailoverKind kind = FailoverKind.named(kindWord)
-                    .orElseThrow(() -> usage("--kind is one of " + FailoverKind.words() + ", not " + kindWord));
+                    .orElseThrow(() -> usage("--kind must be one of " + FailoverKind.words() + ", not " + kindWord));
             Instant now = environment.clock().instant();
             Path file = prepare(now);
             Configuration configuration = config.configuration();
@@ -270,9 +270,9 @@ public final class DrillCommand extends CommandGroup {
                 confirm(
                         before,
                         members,
-                        "Will " + rounds + " times " + kind.meaning() + ".",
-                        "Between rounds it waits up to " + recoverSeconds + " s for every member; the report goes to "
-                                + file + ".");
+                        "Rounds: " + rounds + ". In each round, the drill will " + kind.meaning() + ".",
+                        "After each round, it waits up to " + recoverSeconds
+                                + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, drill);
                 DrillReport report = run(drill, before, kind, now, load);
                 write(file, report);
@@ -322,8 +322,8 @@ public final class DrillCommand extends CommandGroup {
             if (report.verdict().equals(DrillReport.NOT_RECOVERED)) {
                 throw new CommandException(
                         MessageCode.DRILL_NOT_RECOVERED,
-                        "after " + report.rounds().size() + " of " + rounds
-                                + " rounds the cluster had not recovered within " + recoverSeconds + " s",
+                        "the cluster did not recover within " + recoverSeconds + " s after round "
+                                + report.rounds().size() + " of " + rounds,
                         report.toDo());
             }
             return (report.verdict().equals(DrillReport.HELD) ? ExitCode.OK : ExitCode.FOUND).code();
@@ -334,10 +334,12 @@ public final class DrillCommand extends CommandGroup {
     @Command(
             name = "site",
             description = {
-                "Take all members of a site away for a time, and measure the effect on validator nodes. The members go"
-                        + " silent, as if their cables were pulled, and come back by their own timer, even if this command ends.",
-                "Run it on a member with the key in another site. Shows the plan and asks first. Starts only if every"
-                        + " member is running and ready, and a majority with the key, or with enough shares, remains."
+                "Disconnect a site and measure the effect on validator nodes.",
+                "The members of the site stop responding, as if their network had failed. They reconnect"
+                        + " automatically when the time is up, even if this command exits.",
+                "Run this command on a member that holds the key and is in a different site. The drill"
+                        + " shows its plan and asks for confirmation. Every member must be running and ready. The"
+                        + " remaining members must form a majority, and hold the key or enough key shares."
             },
             exitCodeList = {
                 ExitHelp.OK + "votes were signed without the site, and none was late",
@@ -346,20 +348,20 @@ public final class DrillCommand extends CommandGroup {
                 ExitHelp.FILE + "the report file already exists, or cannot be written",
                 ExitHelp.NOT_RUNNING,
                 ExitHelp.REFUSED
-                        + "refused: a member is down or not ready, no majority with the key would remain, another drill runs, nobody"
-                        + " asks for votes, or nobody confirmed it",
-                ExitHelp.FOUND + "the site is back, but votes were late, or none was signed without it",
-                ExitHelp.NO_LEADER + "the cluster was not whole again in time"
+                        + "a member is down or not ready, the remaining members could not sign, another"
+                                + " drill is running, no node is requesting votes, or the drill was not confirmed",
+                ExitHelp.FOUND + "the site is back, but votes were late or were not signed during the drill",
+                ExitHelp.NO_LEADER + "the cluster did not fully recover in time"
             })
     static final class DrillSiteCommand extends LiveDrill {
-        @Parameters(paramLabel = "SITE", description = "The site, as its members name it in [[cluster.member]].")
+        @Parameters(paramLabel = "SITE", description = "The name of the site, as set in [[cluster.member]].")
         private String site;
 
         @Option(
                 names = "--for",
                 required = true,
                 paramLabel = "SECONDS",
-                description = "How long the site stays silent: 5 to 600.")
+                description = "Disconnect the site for this many seconds, from 5 to 600.")
         private long seconds;
 
         DrillSiteCommand(Environment environment) {
@@ -370,7 +372,7 @@ public final class DrillCommand extends CommandGroup {
         public Integer call() throws IOException, InterruptedException {
             require(
                     seconds >= SiteDrills.FEWEST_SECONDS && seconds <= SiteDrills.MOST_SECONDS,
-                    "--for is " + SiteDrills.FEWEST_SECONDS + " to " + SiteDrills.MOST_SECONDS);
+                    "--for must be from " + SiteDrills.FEWEST_SECONDS + " to " + SiteDrills.MOST_SECONDS);
             Instant now = environment.clock().instant();
             Path file = prepare(now);
             Configuration configuration = config.configuration();
@@ -379,7 +381,7 @@ public final class DrillCommand extends CommandGroup {
                     DrillLoad load = node == null ? null : new DrillLoad(node, chainId, environment.clock())) {
                 ClusterReport before = members.status()
                         .orElseThrow(
-                                () -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
+                                () -> new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
                 SiteDrill drill = new SiteDrill(members, before, site, this::say);
                 FailoverDrill checks = drill(members, FailoverKind.TRANSFER);
                 checks.requireEveryMemberReady();
@@ -387,10 +389,11 @@ public final class DrillCommand extends CommandGroup {
                 confirm(
                         before,
                         members,
-                        "Will silence site " + site + " for " + seconds + " s: " + String.join(", ", drill.away())
-                                + ". If another member fails meanwhile, signing may stop until then.",
-                        "Afterwards it waits up to " + recoverSeconds + " s for every member; the report goes to "
-                                + file + ".");
+                        "The drill will disconnect site " + site + " for " + seconds + " s. Its members are: " + String.join(", ", drill.away())
+                                + ". If another member fails during that time, signing may stop until the"
+                                        + " site is back.",
+                        "Afterward, the drill waits up to " + recoverSeconds
+                                + " s for all members to be ready. The report is written to " + file + ".");
                 begin(load, members, checks);
                 Outage outage = drill.run(
                         Duration.ofSeconds(seconds), Duration.ofSeconds(recoverSeconds), Duration.ofMillis(lateMillis));
@@ -411,8 +414,9 @@ public final class DrillCommand extends CommandGroup {
                         switch (verdict) {
                             case DrillReport.NOT_RECOVERED -> checks.advice();
                             case SiteReport.STOPPED ->
-                                "see whether the members of the other sites reach the validator node; if the"
-                                        + " node asks rarely or waits long for a silent signer, drill with a longer --for";
+                                "check that the members in the other sites can reach the validator node;"
+                                        + " if the node sends few requests or has a long signer timeout, use a"
+                                        + " longer --for";
                             default -> null;
                         });
                 write(file, report);
@@ -423,7 +427,8 @@ public final class DrillCommand extends CommandGroup {
                 if (verdict.equals(DrillReport.NOT_RECOVERED)) {
                     throw new CommandException(
                             MessageCode.DRILL_NOT_RECOVERED,
-                            recoverSeconds + " s after the silence of site " + site + " the cluster had not recovered",
+                            recoverSeconds + " s after the drill on site " + site
+                                    + " ended, the cluster had still not recovered",
                             report.toDo());
                 }
                 return (report.verdict().equals(DrillReport.HELD) ? ExitCode.OK : ExitCode.FOUND).code();
@@ -553,7 +558,7 @@ public final class DrillCommand extends CommandGroup {
          */
         public record Load(String chainId, long firstHeight, int signed, int lost, long longestMs) {
             String line() {
-                return "own load: " + signed + " signed, " + lost + " lost, longest " + longestMs + " ms";
+                return "simulated node: " + signed + " signed, " + lost + " lost, longest " + longestMs + " ms";
             }
         }
 
@@ -587,11 +592,11 @@ public final class DrillCommand extends CommandGroup {
             }
             out.println(
                     switch (verdict) {
-                        case HELD -> "HELD: every round recovered, and no vote was late.";
+                        case HELD -> "HELD: the cluster recovered from every round, and no vote was late.";
                         case LATE ->
-                            "LATE: every round recovered, but votes took longer than " + lateMs
-                                    + " ms, or needed another try.";
-                        default -> "NOT RECOVERED: the drill ended at this round.";
+                            "LATE: the cluster recovered from every round, but votes took longer than " + lateMs
+                                    + " ms or needed a retry.";
+                        default -> "NOT RECOVERED: the drill stopped after this round.";
                     });
             if (toDo != null) {
                 out.println("To do: " + toDo);

@@ -62,20 +62,20 @@ final class FailoverDrill {
     ClusterReport requireReady() {
         requireEveryMemberReady();
         ClusterReport report = members.status()
-                .orElseThrow(() -> new CommandException(MessageCode.DRILL_REFUSED, "no member answers any more"));
+                .orElseThrow(() -> new CommandException(MessageCode.DRILL_REFUSED, "no member is reachable anymore"));
         long needed = settings.kind() == FailoverKind.KILL ? 3 : 2;
         if (report.voters().size() < needed) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
-                    "a cluster of " + report.voters().size() + " has nobody to take over after a " + settings.kind(),
-                    "drill on a cluster of three or more");
+                    "a cluster of " + report.voters().size() + " is too small to elect a different leader after a " + settings.kind(),
+                    "Run the drill on a cluster of three or more members.");
         }
         if (report.members().stream().filter(ClusterReport.Member::witness).count() + 1
                 >= report.voters().size()) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
-                    "only one voter has the key, so nobody could sign in its place",
-                    "add a second member with the key: raftkms cluster add");
+                    "only one voting member holds the key, so no other member could take over signing",
+                    "Add a second member that holds the key: raftkms cluster add");
         }
         Tolerance tolerance = new Tolerance(report);
         if (settings.kind() == FailoverKind.KILL
@@ -84,7 +84,7 @@ final class FailoverDrill {
                     MessageCode.DRILL_REFUSED,
                     "signing would stop while the leader is down: "
                             + tolerance.tightest().sentence(),
-                    "give another member a share, or drill with --kind transfer");
+                    "Give another member a key share, or use --kind transfer.");
         }
         return report;
     }
@@ -172,25 +172,25 @@ final class FailoverDrill {
                 .flatMap(start -> ProcessHandle.of(named.pid()))
                 .orElseThrow(() -> new CommandException(
                         MessageCode.DRILL_REFUSED,
-                        "member " + named.member() + " is not process " + named.pid()
-                                + " of this host: it runs in a container or under another user",
-                        "kill it from where it runs, or drill with --kind step-down"));
+                        "member " + named.member() + " is not visible as process " + named.pid()
+                                + " on this host; it runs in a container or as a different user",
+                        "Run the drill in the member's container or as the member's user, or use --kind step-down."));
         if (process.pid() == ProcessHandle.current().pid()) {
             throw new CommandException(
-                    MessageCode.DRILL_REFUSED, "member " + named.member() + " runs in this very process");
+                    MessageCode.DRILL_REFUSED, "member " + named.member() + " runs in the same process as the drill");
         }
         if (!process.destroyForcibly()) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
                     "process " + named.pid() + " of member " + named.member() + " cannot be killed by this user",
-                    "run the drill as the member's user or as root");
+                    "Run the drill as the member's user or as root.");
         }
     }
 
     /** Waits until a person has taken leadership away; returns when the leader was last seen leading. */
     private long awaitByHand(ClusterReport before) throws InterruptedException {
-        say(before.leader() + " is the leader and is not on this host. Within " + BY_HAND.toMinutes()
-                + " minutes run there:");
+        say(before.leader() + " is the leader and runs on another host. Run this command on that host within "
+                + BY_HAND.toMinutes() + " minutes:");
         say("  " + settings.kind().commandFor("raftkms.toml"));
         long until = System.nanoTime() + BY_HAND.toNanos();
         long seen = System.nanoTime();
@@ -207,7 +207,8 @@ final class FailoverDrill {
             pause();
         }
         throw new CommandException(
-                MessageCode.DRILL_NOT_DONE, before.leader() + " still leads after " + BY_HAND.toMinutes() + " minutes");
+                MessageCode.DRILL_NOT_DONE, before.leader() + " is still the leader after " + BY_HAND.toMinutes()
+                        + " minutes");
     }
 
     private DrillReport.Round watch(int number, ClusterReport before, long began, Duration usual, boolean byHand)
@@ -225,7 +226,7 @@ final class FailoverDrill {
                 leader = report.get().leader();
                 ledSince = System.nanoTime();
                 leaderAfter = millisSince(began);
-                say(leader + " leads after " + leaderAfter + " ms");
+                say(leader + " became the leader after " + leaderAfter + " ms");
             }
             if (leaderAfter != null
                     && log.signedSince(ledSince) > 0
@@ -283,10 +284,10 @@ final class FailoverDrill {
         return members.notReady()
                 .map(lacking -> lacking
                         + (settings.kind() == FailoverKind.KILL
-                                ? "; its supervisor should have restarted it: check its host, or run systemctl start raftkms there, or raftkms start -c"
-                                        + " FILE there"
-                                : "; see its log, and raftkms cluster status"))
-                .orElse("every member is ready by now, or no vote was requested: check the validator node");
+                                ? "; the service manager should have restarted it. Check its host, and"
+                                        + " start the member with systemctl start raftkms or raftkms start"
+                                : "; check its log and raftkms cluster status"))
+                .orElse("all members are ready now; check that the validator node is requesting votes");
     }
 
     private void check() {
@@ -309,13 +310,13 @@ final class FailoverDrill {
     /** How a drill takes leadership away. */
     enum FailoverKind {
         /** Leadership is handed to another member while the leader goes on serving. */
-        TRANSFER("transfer", "hand leadership to another member, as for planned work"),
+        TRANSFER("transfer", "transfer leadership to another member, as in planned maintenance"),
         /** The leader steps down without naming a successor, so there is an election. */
         STEP_DOWN(
                 "step-down",
-                "make the leader step down without a successor: an election follows, and every process keeps running"),
+                "make the leader step down, which triggers an election while all members keep running"),
         /** The leader's process is killed. */
-        KILL("kill", "kill the leader's process with SIGKILL; its supervisor must restart it");
+        KILL("kill", "kill the leader with SIGKILL; the service manager must restart it");
 
         private final String word;
         private final String meaning;

@@ -102,7 +102,7 @@ final class LocalMembers implements AutoCloseable {
     Optional<String> notReady() {
         Optional<ClusterReport> seen = status();
         if (seen.isEmpty()) {
-            return Optional.of("no member on this host answers");
+            return Optional.of("no member on this host is reachable");
         }
         for (ClusterReport.Member member : seen.get().members()) {
             Optional<String> why = notReady(member);
@@ -115,14 +115,14 @@ final class LocalMembers implements AutoCloseable {
                     .map(own -> own.unready()
                             .map(fault -> "is not ready: " + fault.cause())
                             .orElse(""))
-                    .or(() -> Optional.of("does not run"))
+                    .or(() -> Optional.of("is not running"))
                     .filter(reason -> !reason.isEmpty());
             if (why.isPresent()) {
                 return why.map(reason -> "member " + name + " " + reason);
             }
         }
         if (seen.get().leader() == null) {
-            return Optional.of("no member leads");
+            return Optional.of("there is no leader");
         }
         Tolerance.Summary tolerance = seen.get().tolerance();
         return tolerance.neededNow().isEmpty() ? Optional.empty() : Optional.of(tolerance.sentence());
@@ -130,7 +130,7 @@ final class LocalMembers implements AutoCloseable {
 
     private static Optional<String> notReady(ClusterReport.Member member) {
         if (!member.reachable() || member.facts() == null) {
-            return Optional.of("does not answer");
+            return Optional.of("is unreachable");
         }
         if (member.behind() != null && member.behind() > MOST_BEHIND) {
             return Optional.of("is " + member.behind() + " entries behind");
@@ -139,7 +139,7 @@ final class LocalMembers implements AutoCloseable {
                 .filter(key -> !key.usable() && !member.role().equals(LISTENER))
                 .map(MemberFacts.Key::chainId)
                 .findFirst()
-                .map(chain -> "cannot sign with its key of chain " + chain);
+                .map(chain -> "cannot sign with its key for chain " + chain);
     }
 
     private static <T> Optional<T> ask(AdminClient client, Function<AdminClient, T> question) {

@@ -101,10 +101,10 @@ final class SiteDrill {
                         case DrillReport.HELD ->
                             "HELD: votes were signed without site " + site + ", and none was late.";
                         case DrillReport.LATE ->
-                            "LATE: votes were signed without site " + site + ", but the node waited more than " + lateMs
-                                    + " ms, or needed another try.";
-                        case STOPPED -> "STOPPED: nothing was signed while site " + site + " was away.";
-                        default -> "NOT RECOVERED: the time of the drill is over, but the cluster is not whole again.";
+                            "LATE: votes were signed without site " + site + ", but the node waited more than "
+                                    + lateMs + " ms or had to retry.";
+                        case STOPPED -> "STOPPED: nothing was signed while site " + site + " was disconnected.";
+                        default -> "NOT RECOVERED: the drill is over, but the cluster has not fully recovered.";
                     });
             if (toDo != null) {
                 out.println("To do: " + toDo);
@@ -172,9 +172,9 @@ final class SiteDrill {
                 .findFirst()
                 .orElseThrow(() -> new CommandException(
                         MessageCode.DRILL_REFUSED,
-                        "the drill needs a member with the key outside site " + site
-                                + " to watch from, and this host has none",
-                        "run it on " + String.join(" or ", outside)));
+                        "the drill must run on a member that holds the key and is outside site " + site
+                                + "; this host has no such member",
+                        "Run the drill on " + String.join(" or ", outside)));
     }
 
     /** The names of the members of the site. */
@@ -200,8 +200,8 @@ final class SiteDrill {
         long began = System.nanoTime() + SiteDrills.LEAD.toNanos();
         // The members began at some moment during the call: until here they are certainly silent.
         long ends = asking + SiteDrills.LEAD.toNanos() + length.toNanos();
-        say.accept("site " + site + " is silent for " + length.toSeconds()
-                + " s, and comes back even if this command ends; a restart ends the silence of a member at once");
+        say.accept("site " + site + " is disconnected for " + length.toSeconds()
+                + " s, and reconnects even if this command exits; to reconnect a member earlier, restart it");
 
         String to = null;
         Long leaderAfter = null;
@@ -210,7 +210,7 @@ final class SiteDrill {
             Optional<String> leader = leader().filter(name -> !away.contains(name));
             if (to == null && leader.isPresent() && !leader.get().equals(from)) {
                 leaderAfter = Math.max(0, millisSince(began));
-                say.accept(leader.get() + " leads after " + leaderAfter + " ms");
+                say.accept(leader.get() + " became the leader after " + leaderAfter + " ms");
             }
             to = leader.orElse(to);
             if (to == null && System.nanoTime() - began < ELECTION.toNanos()) {
@@ -230,13 +230,13 @@ final class SiteDrill {
         if (!answered.isEmpty()) {
             throw new CommandException(
                     MessageCode.DRILL_REFUSED,
-                    "member " + String.join(", ", answered) + " did not go silent, so the drill proves nothing",
-                    "see the log of the member that watched, and begin again");
+                    "member " + String.join(", ", answered) + " did not disconnect, so the drill is not valid",
+                    "Check the log of the member on this host, and start the drill again.");
         }
         // Counted before the silent members report again: what they answered did not reach the node.
         long signedWhileAway = log.signedSince(began + SiteDrills.LEAD.toNanos()) - log.signedSince(ends);
 
-        say.accept("the time is over; waiting for " + String.join(", ", away));
+        say.accept("the time is up; waiting for " + String.join(", ", away));
         Long recovered = awaitRecovery(ends, recover);
         List<AnswerLog.Seen> since = log.since(asking);
         List<Duration> signed = since.stream()
@@ -260,13 +260,13 @@ final class SiteDrill {
     private void tellChanges(List<String> silent, Set<String> seenSilent) {
         for (String name : silent) {
             if (!away.contains(name) && told.add(name)) {
-                say.accept("member " + name + " does not answer either; if nothing is signed now, end the drill by"
-                        + " restarting " + String.join(", ", away));
+                say.accept("member " + name
+                        + " is also unreachable; if signing has stopped, end the drill by restarting " + String.join(", ", away));
             }
         }
         for (String name : away) {
             if (seenSilent.contains(name) && !silent.contains(name) && told.add(name)) {
-                say.accept("member " + name + " answers again before the time is over: a restart ends its silence");
+                say.accept("member " + name + " reconnected early; this happens when a member restarts");
             }
         }
     }

@@ -38,21 +38,22 @@ import picocli.CommandLine.Option;
 @Command(
         name = "grow",
         description = {
-            "Expand a single member to a cluster of three or more. Run it on that member's host. It creates the homes"
-                    + " of a new cluster with the member's keys, chains and validator nodes, seals every key on the old"
-                    + " member, and writes the sealed state for the new cluster. Then it prints the remaining steps.",
-            "If it is interrupted, run it again with the same arguments: nothing but time is lost. No key is handed"
-                    + " over before it is sealed here."
+            "Grow a single member into a cluster of three or more.",
+            "Run this command on the member's host. It creates the home directories of a new cluster"
+                    + " with the same keys, chains and validator nodes. Then it seals every key on the old member,"
+                    + " exports the state for the new cluster, and prints the remaining steps.",
+            "If the command is interrupted, you can safely run it again with the same arguments. A key"
+                    + " is handed over only after it is sealed on the old member."
         },
         exitCodeList = {
-            ExitHelp.OK + "the homes are created and every key is sealed; with --prepare, the homes are created",
+            ExitHelp.OK + "the home directories were created, and every key was sealed (except with --prepare)",
             ExitHelp.WRONG_USAGE,
             ExitHelp.BAD_CONFIGURATION,
             ExitHelp.FILE + "a file exists or cannot be written",
             ExitHelp.KEY + "a key cannot sign now",
             ExitHelp.NOT_RUNNING,
-            ExitHelp.REFUSED + "refused, or sealing the keys was not confirmed",
-            ExitHelp.NO_LEADER + "no leader within 10 s, or the outcome is unknown: run it again"
+            ExitHelp.REFUSED + "the command was refused, or sealing was not confirmed",
+            ExitHelp.NO_LEADER + "no leader within 10 s, or the outcome is unknown; run the command again"
         })
 public final class ClusterGrowCommand extends BaseCommand {
     private static final int MIN_MEMBERS = 3;
@@ -63,35 +64,35 @@ public final class ClusterGrowCommand extends BaseCommand {
             names = "--member",
             required = true,
             paramLabel = MemberArgument.FORM,
-            description = "A member of the new cluster, as for `cluster init`: three or more, an odd number.")
+            description = "Add this member to the new cluster, as in `cluster init`. Specify 3, 5, 7 or 9 members.")
     private List<String> members;
 
     @Option(
             names = "--validator",
             paramLabel = "OLD=NEW",
-            description = "A validator node that the new members reach at another address than the old member does; OLD"
-                    + " is the address in the old member's configuration.")
+            description = "Change a validator node's address for the new members. OLD is the address in the old"
+                    + " member's configuration.")
     private List<String> validators = List.of();
 
     @Option(
             names = "--out",
             required = true,
             paramLabel = "DIR",
-            description = "Directory for the homes; use the same one for every run.")
+            description = "Create the home directories in this directory. Use the same directory for every run.")
     private Path out;
 
     @Option(
             names = "--prepare",
-            description = "Only create the homes, so that you can copy them while the old member keeps signing; then"
-                    + " run the command without --prepare.")
+            description = "Only create the home directories, so that you can copy them while the old member keeps"
+                    + " signing. Then run the command again without --prepare.")
     private boolean prepare;
 
     @Option(
             names = "--never-used-elsewhere",
-            description = "Also move a key that was already sealed; confirms that no other signer ever had it.")
+            description = "Also move keys that are already sealed, and confirm that no other signer has ever used them.")
     private boolean neverUsedElsewhere;
 
-    @Option(names = "--yes", description = "Seal the keys without asking.")
+    @Option(names = "--yes", description = "Seal the keys without asking for confirmation.")
     private boolean yes;
 
     @Mixin
@@ -108,15 +109,15 @@ public final class ClusterGrowCommand extends BaseCommand {
     public Integer call() {
         require(
                 members.size() >= MIN_MEMBERS && members.size() <= MAX_MEMBERS && members.size() % 2 == 1,
-                "--member is given for each member of the new cluster: 3, 5, 7 or 9 of them, not " + members.size());
+                "--member must be given 3, 5, 7 or 9 times, not " + members.size());
         List<MemberPlan> plans = MemberPlans.of(members, this);
         Configuration configuration = config.configuration();
         if (!configuration.shareFiles().isEmpty()) {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
                     configuration.file()
-                            + " has a share of a threshold key, and a share is never copied to other members",
-                    "to give this cluster more members: raftkms cluster add");
+                            + " configures a key share, and a share is never copied to other members",
+                    "To add members to this cluster, use `raftkms cluster add`.");
         }
         GrowthHomes homes = new GrowthHomes(environment, configuration, plans, newAddresses());
         Path directory = environment.path(out);
@@ -140,7 +141,7 @@ public final class ClusterGrowCommand extends BaseCommand {
             Matcher matcher = OTHER_ADDRESS.matcher(text);
             require(
                     matcher.matches() && !text.contains("\""),
-                    "--validator " + text + " is not OLD=NEW, NEW as " + ValidatorAddress.FORM);
+                    "--validator " + text + " must have the form OLD=NEW, where NEW is " + ValidatorAddress.FORM);
             require(
                     ValidatorAddress.parse(matcher.group(2), Path.of("/")).isPresent(),
                     "--validator: " + matcher.group(2) + " " + ValidatorSettings.addressRefusal(matcher.group(2)));
@@ -155,7 +156,7 @@ public final class ClusterGrowCommand extends BaseCommand {
         } catch (IOException | IllegalArgumentException e) {
             throw new CommandException(
                     MessageCode.GROWTH_OTHER_DIRECTORY,
-                    "the record of the handed-over keys cannot be read: " + e.getMessage(),
+                    "the handover record cannot be read: " + e.getMessage(),
                     e);
         }
     }
@@ -210,8 +211,8 @@ public final class ClusterGrowCommand extends BaseCommand {
         if (old.members().size() != 1) {
             throw new CommandException(
                     MessageCode.GROWTH_REFUSED,
-                    "cluster " + old.clusterId() + " has " + old.members().size()
-                            + " members: to add another one, use `raftkms cluster add`");
+                    "cluster " + old.clusterId() + " already has " + old.members().size()
+                            + " members; to add a member, use `raftkms cluster add`");
         }
         if (old.members().get(0).facts() == null) {
             throw new CommandException(MessageCode.GROWTH_REFUSED, "the member does not report its keys");
@@ -227,10 +228,11 @@ public final class ClusterGrowCommand extends BaseCommand {
         say("Member " + old.self() + " of cluster " + old.clusterId() + " signs with:");
         keys.forEach(key -> say("  " + key.chainId() + "  " + key.address() + "  last at " + Text.mark(key.mark())
                 + (key.state().equals("sealed") ? ", sealed" : "")));
-        say("This command");
-        say("  1. creates the homes of the new members in " + directory + ", with these keys, unless they exist;");
-        say("  2. seals each key: member " + old.self() + " can never sign with it again;");
-        say("  3. writes the sealed state there, from which the new cluster continues.");
+        say("This command:");
+        say("  1. creates the new members' home directories with these keys in " + directory
+                + ", unless they already exist;");
+        say("  2. seals each key, so that member " + old.self() + " can no longer sign with it;");
+        say("  3. exports the state for the new cluster to the same directory.");
         say("From step 2 until the new cluster has imported that state, nothing is signed.");
     }
 
@@ -265,14 +267,15 @@ public final class ClusterGrowCommand extends BaseCommand {
         void print(PrintWriter out) {
             homes().printHomes(out);
             growth.keysElsewhere()
-                    .forEach(path -> out.println("Also copy to every new host, to the same path: the key " + path));
+                    .forEach(path -> out.println("Also copy this key file to the same path on every new host: " + path));
             out.println();
             String name = growth.fromMember().substring(0, growth.fromMember().indexOf('#'));
             if (sealed.isEmpty()) {
                 out.println(
-                        "Member " + name + " keeps signing. Copy the homes as above, but do not start any new member"
-                                + " yet. Then run the same command without --prepare: it seals the keys and prints the next"
-                                + " steps.");
+                        "Member " + name
+                                + " keeps signing. Copy the home directories as shown above, but do not start any"
+                                + " new member yet. Then run the same command without --prepare to seal the keys"
+                                + " and see the next steps.");
                 return;
             }
             sealed.get()
@@ -280,23 +283,25 @@ public final class ClusterGrowCommand extends BaseCommand {
                     .forEach(key -> out.println("Sealed: chain " + key.chainId() + ", key " + key.publicKey() + " at "
                             + Text.mark(key.mark())));
             out.println("Member " + name
-                    + " no longer signs. Nothing is signed until the new cluster has the state. Remaining steps:");
-            out.println("  1. Stop the old member for good, here: systemctl disable --now raftkms. It holds the"
-                    + " validator node's connection. Never start it again.");
-            out.println("  2. Copy the homes as above, and start each new member: raftkms start -c HOME/raftkms.toml");
+                    + " no longer signs. Nothing is signed until the new cluster has imported the state. Remaining"
+                    + " steps:");
+            out.println("  1. Stop the old member on this host, so that it releases the validator node's connection."
+                    + " Never start it again: systemctl disable --now raftkms");
+            out.println("  2. Copy the home directories as shown above, and start each new member: raftkms start -c"
+                    + " HOME/raftkms.toml");
             out.println("  3. Copy " + Text.shellWord(directory.resolve("state")) + " to one of the new members."
                     + " Never give it to another signer.");
-            out.println("  4. On that member, within a day, in the directory that holds the copy:");
+            out.println("  4. Within one day, go to the directory that contains the copy on that member, and run:");
             lines(sealed.get()).forEach(line -> out.println("       " + line));
             if (sealed.get().chains() != null) {
                 out.println(
-                        "     The first import also defines the chains of the old cluster. Admit its relays again.");
+                        "     The first import also defines the old cluster's chains. You must admit the"
+                                + " relays again.");
             }
-            out.println("  5. raftkms cluster status -c HOME/raftkms.toml says READY.");
-            out.println("  6. Shred what no new member uses: the old member's home, unless a new raftkms.toml names"
-                    + " keys in it, and on this host " + Text.shellWord(directory)
-                    + " except for its ca and for homes that"
-                    + " stay here.");
+            out.println("  5. Check that the cluster is READY: raftkms cluster status -c HOME/raftkms.toml");
+            out.println("  6. Shred the old member's home directory, unless a new raftkms.toml refers to keys in it."
+                    + " Also shred " + Text.shellWord(directory)
+                    + " on this host, but keep its ca directory and any home directory that is in use here.");
         }
 
         /** The import commands, in the order of the keys in the ledger. */

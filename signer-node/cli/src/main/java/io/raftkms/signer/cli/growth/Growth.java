@@ -114,11 +114,11 @@ public record Growth(
         Path file = directory.resolve(FILE);
         try {
             if (Files.size(file) > MAX_BYTES) {
-                throw other(file + " is not a record of cluster grow", null);
+                throw other(file + " was not written by cluster grow", null);
             }
             Growth read = AdminJson.read(Files.readAllBytes(file), Growth.class);
             if (read.form != FORM || read.clusterId == null || read.fromMember == null) {
-                throw other(file + " has another format", null);
+                throw other(file + " has an unsupported format", null);
             }
             return Optional.of(read);
         } catch (NoSuchFileException e) {
@@ -148,7 +148,7 @@ public record Growth(
             same = members.get(i).isSameMember(planned.get(i));
         }
         if (!same) {
-            throw other(directory + " holds the homes of other members", null);
+            throw other(directory + " contains the home directories of different members", null);
         }
     }
 

@@ -142,7 +142,7 @@ final class GrowthHomes {
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    "writing " + directory + " failed, nothing was sealed: " + Text.reason(e),
+                    "nothing was sealed, because writing " + directory + " failed: " + Text.reason(e),
                     e);
         }
     }
@@ -175,7 +175,7 @@ final class GrowthHomes {
             if (passphrase.filter(file -> file.startsWith(made.home())).isPresent()) {
                 files.add(like.home().resolve(made.home().relativize(passphrase.get())));
             } else if (passphrase.isPresent()) {
-                say.accept("Also copy to every new host, to the same path: the passphrase file " + passphrase.get());
+                say.accept("Also copy this passphrase file to the same path on every new host: " + passphrase.get());
             } else if (!files.isEmpty()) {
                 say.accept("If the old member's service has the credential " + PushedKeys.CREDENTIAL
                         + ", give every new member the same passphrase under that name.");
@@ -197,7 +197,7 @@ final class GrowthHomes {
         } catch (IOException e) {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
-                    "copying the pushed keys failed, nothing was sealed: " + Text.reason(e),
+                    "nothing was sealed, because copying the pushed keys failed: " + Text.reason(e),
                     e);
         }
     }
@@ -243,7 +243,8 @@ final class GrowthHomes {
                 throw new CommandException(
                         MessageCode.GROWTH_REFUSED,
                         "the validator node at " + address + " can be reached only from this machine",
-                        "make it listen where the new members reach it, and add --validator OLD=NEW, with OLD as in "
+                        "Make the node listen on an address that the new members can reach. Then add"
+                                + " --validator OLD=NEW, where OLD is the address in "
                                 + like.file());
             }
         }

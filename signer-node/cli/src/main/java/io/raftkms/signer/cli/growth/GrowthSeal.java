@@ -61,16 +61,17 @@ final class GrowthSeal {
             moved.add(key);
         }
         if (moved.isEmpty()) {
-            throw refused("no key is enrolled, so there is nothing to move: `raftkms cluster init` creates a new"
-                    + " cluster");
+            throw refused("no key is enrolled, so there is nothing to move; create a new cluster with `raftkms cluster"
+                    + " init` instead");
         }
         return moved;
     }
 
     private void require(KeyReport key, boolean inHomes, boolean neverUsedElsewhere) {
         if (!inHomes) {
-            throw refused("the key of chain " + key.chainId() + " is enrolled, but the new homes lack it: add it to"
-                    + " raftkms.toml, reload, and create the homes again in another --out");
+            throw refused("the key of chain " + key.chainId()
+                    + " is enrolled, but is missing from the new home directories; add it to raftkms.toml, reload,"
+                    + " and run the command with a different --out");
         }
         if (key.state().equals("paused")) {
             throw refused("the key of chain " + key.chainId()

@@ -36,10 +36,12 @@ public record HandoverKeys(
         if (sealedAt != null && Instant.parse(sealedAt).plus(Handover.FRESH).isBefore(now)) {
             throw new CommandException(
                     MessageCode.ENROLMENT_ELSEWHERE,
-                    "the keys were handed over at " + sealedAt + " to cluster " + clusterId
-                            + ", which may have signed since: another one that begins there would sign again",
-                    "if a part of that cluster is left: docs/disaster-recovery.md, \"The majority is lost\";"
-                            + " otherwise \"Everything is lost\" there, also if it never had the keys");
+                    "the keys were handed over to cluster " + clusterId + " at " + sealedAt
+                            + ". That cluster may have signed since then, so starting from this state could"
+                            + " double-sign",
+                    "If any data of that cluster remains, see docs/operate/recovery/lost-majority.md. If"
+                            + " no data remains, or that cluster never imported the keys, see"
+                            + " docs/operate/recovery/everything-lost.md.");
         }
     }
 }

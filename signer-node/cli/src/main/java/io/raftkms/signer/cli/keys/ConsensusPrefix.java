@@ -6,7 +6,7 @@ import io.raftkms.protocol.files.ConsensusAddress;
 
 /** The value of {@code --prefix} in the key commands, which show addresses as explorers do. */
 final class ConsensusPrefix {
-    static final String HELP = "chain's address prefix, such as cosmos or osmo, or g for gno.land";
+    static final String HELP = "address prefix, such as cosmos, osmo, or g for gno.land";
 
     private static final String SUFFIX = "valcons";
     private static final String OF_KEYS = "pub";

@@ -22,7 +22,7 @@ public final class HorcruxConfiguration {
 
     /** The refusal of a shard whose threshold is unknown, after the shard's name. */
     public static final String NO_THRESHOLD =
-            " is a shard of Horcrux, and no config.yaml beside it shows its threshold: give --threshold";
+            " is a Horcrux shard, and there is no config.yaml with its threshold next to it; add --threshold";
 
     private static final int MAX_BYTES = 1 << 20;
 
@@ -49,8 +49,8 @@ public final class HorcruxConfiguration {
         if (found.isPresent() && typed.isPresent() && !found.equals(typed)) {
             throw new CommandException(
                     MessageCode.THRESHOLD_WRONG,
-                    shard.resolveSibling(FILE) + " has the threshold " + found.get() + ", not " + typed.get(),
-                    "Give --threshold " + found.get()
+                    shard.resolveSibling(FILE) + " sets the threshold to " + found.get() + ", not " + typed.get(),
+                    "Use --threshold " + found.get()
                             + ". To change the threshold after the move, use `raftkms cluster shares reshare`.");
         }
         return found.or(() -> typed);
@@ -72,15 +72,15 @@ public final class HorcruxConfiguration {
     /** Empty in single-signer mode. */
     public Optional<Integer> threshold() {
         if (isVersion2() && values("chain-id").size() != 1) {
-            throw bad("it has neither the signMode of Horcrux 3 nor the chain-id of Horcrux 2");
+            throw bad("it contains neither signMode (Horcrux 3) nor chain-id (Horcrux 2)");
         }
         List<String> values = values("threshold");
         if (isVersion2() ? values.isEmpty() : values("signMode").contains("single")) {
             return Optional.empty();
         }
         if (values.size() != 1 || !values.get(0).matches("[2-9]|[1-9][0-9]")) {
-            throw bad("it needs one line \"threshold: T\" under " + (isVersion2() ? "cosigner" : "thresholdMode")
-                    + ", with a T of at least 2");
+            throw bad("it must contain exactly one line \"threshold: T\" under " + (isVersion2() ? "cosigner" : "thresholdMode")
+                    + ", where T is at least 2");
         }
         return Optional.of(Integer.valueOf(values.get(0)));
     }

@@ -20,7 +20,10 @@ import picocli.CommandLine.Option;
 /** {@code ledger}, the parent of its subcommand, which has the name that it has in tmkms. */
 @Command(
         name = "ledger",
-        description = "Prepares the Ledger of [[providers.ledgertm]].",
+        description = {
+        "Set up a Ledger device.",
+        "The device is configured in [[providers.ledgertm]]."
+        },
         subcommands = LedgerDeviceCommand.LedgerInitCommand.class)
 public final class LedgerDeviceCommand extends CommandGroup {
 
@@ -28,8 +31,9 @@ public final class LedgerDeviceCommand extends CommandGroup {
     @Command(
             name = "init",
             description = {
-                "Shows a height on the Ledger and waits until somebody accepts it with the buttons.",
-                "The validator app then signs nothing below it. Stop the member first."
+                "Set the starting height on a Ledger device.",
+                "Stop the member first. The Ledger displays the height, and you confirm it with the"
+                        + " buttons. After that, the validator app signs nothing below this height."
             })
     static final class LedgerInitCommand extends BaseCommand {
         /** Somebody has to walk to the Ledger. */
@@ -45,14 +49,14 @@ public final class LedgerDeviceCommand extends CommandGroup {
                 names = {"-H", "--height"},
                 paramLabel = "HEIGHT",
                 required = true,
-                description = "The height that the validator has reached.")
+                description = "Start at this height. Use the validator's current height.")
         private long height;
 
         @Option(
                 names = {"-r", "--round"},
                 paramLabel = "ROUND",
                 defaultValue = "0",
-                description = "The round: ${DEFAULT-VALUE}.")
+                description = "Start at this round (default: ${DEFAULT-VALUE}).")
         private int round;
 
         /** What {@code --json} prints. */
@@ -65,7 +69,7 @@ public final class LedgerDeviceCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             if (height < 1 || round < 0) {
-                throw usage("a height is 1 or more, a round 0 or more");
+                throw usage("--height must be at least 1, and --round must be at least 0");
             }
             LedgerSettings settings = settings();
             try (LedgerDevice device = new LedgerDevice(settings, PATIENCE)) {
@@ -76,7 +80,7 @@ public final class LedgerDeviceCommand extends CommandGroup {
             }
             result.print(
                     new Result(height, round),
-                    text -> text.println("the Ledger signs nothing below height " + height + ", round " + round));
+                    text -> text.println("the Ledger will not sign below height " + height + ", round " + round));
             return 0;
         }
 
@@ -86,7 +90,8 @@ public final class LedgerDeviceCommand extends CommandGroup {
                 throw new CommandException(
                         MessageCode.CONFIGURATION_MISSING_KEY,
                         "the configuration has " + (keys.isEmpty() ? "no" : "several") + " [[providers.ledgertm]]",
-                        "Name a file with -c that has the one that you mean; docs/keys.md has an example.");
+                        "Use -c to pass a configuration with exactly one Ledger. For an example, see"
+                                + " docs/operate/keys/ledger.md.");
             }
             return keys.get(0);
         }

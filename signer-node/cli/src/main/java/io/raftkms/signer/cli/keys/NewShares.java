@@ -28,7 +28,7 @@ public final class NewShares {
     @Spec(Spec.Target.MIXEE)
     private CommandSpec spec;
 
-    @Option(names = "--encrypt", description = "Encrypt the shares; asks twice for the passphrase.")
+    @Option(names = "--encrypt", description = "Encrypt the shares, and prompt for the passphrase.")
     private boolean encrypt;
 
     @Option(
@@ -52,8 +52,8 @@ public final class NewShares {
         if (key.type() != KeyType.ED25519) {
             throw new KeyFaultException(
                     MessageCode.KEY_TYPE_UNSUPPORTED,
-                    "only Ed25519 keys can be split, and this is a " + key.type() + " key; nothing was written",
-                    "Give every member the whole key, without --threshold.");
+                    "only Ed25519 keys can be split, but this is a " + key.type() + " key; nothing was written",
+                    "Omit --threshold, and give every member the whole key.");
         }
         byte[] seed = key.copy();
         try (Passphrase passphrase = passphrase()) {
@@ -84,7 +84,8 @@ public final class NewShares {
         ConsensusPublicKey key = PublicKeyArgument.parse(spec, text);
         if (key.type() != KeyType.ED25519) {
             throw new ParameterException(
-                    spec.commandLine(), "--public-key is a " + key.type() + " key, and only Ed25519 keys have shares");
+                    spec.commandLine(), "--public-key is a " + key.type()
+                            + " key, but only Ed25519 keys can have shares");
         }
         return key;
     }

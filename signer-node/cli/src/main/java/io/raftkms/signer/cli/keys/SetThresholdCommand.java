@@ -26,8 +26,9 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "set-threshold",
         description = {
-            "Correct the threshold in a share file that was imported from a Horcrux shard. Stop the member first.",
-            "The share stays the same. To change how many shares sign, use `cluster shares reshare`."
+            "Correct the threshold of a share imported from Horcrux.",
+            "Stop the member first. The share itself does not change. To change the number of shares"
+                    + " needed to sign, use `cluster shares reshare`."
         })
 final class SetThresholdCommand extends BaseCommand {
     /** A share that raftkms has split is longer, because it includes the seed. */
@@ -37,19 +38,19 @@ final class SetThresholdCommand extends BaseCommand {
             names = "--threshold",
             required = true,
             paramLabel = "T",
-            description = "Write this threshold, which `cluster status` names.")
+            description = "Set this threshold. `cluster status` shows the correct value.")
     private int threshold;
 
     @Option(
             names = "--passphrase-file",
             paramLabel = "FILE",
-            description = "Read the passphrase of an encrypted share from this file (default: ask).")
+            description = "Read the passphrase of an encrypted share from this file (default: prompt).")
     private Path passphraseFile;
 
     @Mixin
     private KeyOutput output;
 
-    @Parameters(paramLabel = "SHARE", description = "The share file, which is replaced.")
+    @Parameters(paramLabel = "SHARE", description = "The share file to update.")
     private Path path;
 
     SetThresholdCommand(Environment environment) {
@@ -83,16 +84,16 @@ final class SetThresholdCommand extends BaseCommand {
     }
 
     private KeyShare corrected(List<KeyShare> shares) throws KeyFaultException {
-        require(!shares.isEmpty(), path + " has no share");
+        require(!shares.isEmpty(), path + " contains no share");
         KeyShare share = shares.get(0);
         byte[] value = share.value();
         try {
             if (share.generation() != 1 || value.length != SHARD_BYTES) {
                 throw new KeyFaultException(
                         MessageCode.THRESHOLD_WRONG,
-                        "raftkms has dealt the share in " + path + " itself, so its threshold " + share.threshold()
+                        "the share in " + path + " was created by raftkms, so its threshold " + share.threshold()
                                 + " is correct",
-                        "To change how many shares sign, use `raftkms cluster shares reshare`.");
+                        "To change the number of shares needed to sign, use `raftkms cluster shares reshare`.");
             }
             return KeyShare.of(share.publicKey(), threshold, share.index(), share.generation(), value);
         } finally {

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
  * share into a home, and puts the key together again.
  */
 final class ShareCommands {
-    static final String THRESHOLDS = "--threshold is 2 to " + KeyShare.HIGHEST_INDEX;
+    static final String THRESHOLDS = "--threshold must be from 2 to " + KeyShare.HIGHEST_INDEX;
 
     /** For reading a shard where its threshold plays no part. */
     private static final int ANY_THRESHOLD = 2;
@@ -84,23 +84,24 @@ final class ShareCommands {
     @Command(
             name = "split",
             description = {
-                "Splits an Ed25519 key into a share file for each member: DIR/share-1.json and so on. Run it on a machine"
-                        + " that is offline.",
-                "Shares of two splits never fit together, even those of one key."
+                "Split an Ed25519 key into key shares.",
+                "Run this command on an offline machine. It writes one file for each member:"
+                        + " DIR/share-1.json, DIR/share-2.json and so on.",
+                "Shares from different splits cannot be used together, even if they belong to the same key."
             })
     static final class SplitCommand extends BaseCommand {
         @Option(
                 names = "--threshold",
                 required = true,
                 paramLabel = "T",
-                description = "How many shares sign together.")
+                description = "Require this many shares for a signature.")
         private int threshold;
 
         @Option(
                 names = "--shares",
                 required = true,
                 paramLabel = "N",
-                description = "How many shares to make: one for each member that is no witness.")
+                description = "Create this many shares: one for each member, except witnesses.")
         private int count;
 
         @Mixin
@@ -109,10 +110,10 @@ final class ShareCommands {
         @Mixin
         private KeyOutput output;
 
-        @Parameters(index = "0", paramLabel = "IN", description = "The key, in any form that `softsign import` reads.")
+        @Parameters(index = "0", paramLabel = "IN", description = "The key file, in any format that `softsign import` accepts.")
         private Path in;
 
-        @Parameters(index = "1", paramLabel = "DIR", description = "Output directory; must be new or empty.")
+        @Parameters(index = "1", paramLabel = "DIR", description = "The output directory, which must be new or empty.")
         private Path directory;
 
         SplitCommand(Environment environment) {
@@ -122,19 +123,19 @@ final class ShareCommands {
         @Override
         public Integer call() throws KeyFaultException {
             output.requireUsablePrefix();
-            require(count >= 2 && count <= KeyShare.HIGHEST_INDEX, "--shares is 2 to " + KeyShare.HIGHEST_INDEX);
-            require(threshold >= 2 && threshold <= count, "--threshold is at least 2, and at most --shares");
+            require(count >= 2 && count <= KeyShare.HIGHEST_INDEX, "--shares must be from 2 to " + KeyShare.HIGHEST_INDEX);
+            require(threshold >= 2 && threshold <= count, "--threshold must be from 2 to the value of --shares");
             Optional<String> exposure = SecretFile.ofThisProcess().accessProblem(in);
             try (SecretSeed key = SoftsignCommand.files().readToImport(in, false)) {
                 write(shares.split(key, threshold, count, environment.random()));
                 output.print(
-                        "split " + in + " into " + count + " shares in " + directory + ", of which any " + threshold
-                                + " sign; give each member one. They protect nothing while the key file, or this"
-                                + " directory, is within reach: keep the key offline, and shred the directory",
+                        "split " + in + " into " + count + " shares in " + directory + "; any " + threshold
+                                + " of them can sign. Give each member one share. Then shred the directory and"
+                                + " keep the key file offline, because each of them reveals the whole key",
                         directory,
                         key.publicKey());
             }
-            exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the key"));
+            exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the key"));
             return 0;
         }
 
@@ -154,22 +155,24 @@ final class ShareCommands {
     /** {@code softsign empty-share --threshold T --public-key KEY PATH}. */
     @Command(
             name = "empty-share",
-            description = "Makes a share file without a share, for a member that gets its share from the others by"
-                    + " `cluster shares repair`.")
+            description = {
+            "Create an empty share file.",
+            "Use it for a member that will receive its key share through `cluster shares repair`."
+            })
     static final class EmptyShareCommand extends BaseCommand {
         @Option(
                 names = "--threshold",
                 required = true,
                 paramLabel = "T",
-                description = "How many shares sign together.")
+                description = "Require this many shares for a signature.")
         private int threshold;
 
         @Option(
                 names = "--public-key",
                 required = true,
                 paramLabel = "KEY",
-                description = "The key's public key, " + PublicKeyArgument.FORMS
-                        + "; `softsign show` prints it from any share.")
+                description = "Create the file for this public key, " + PublicKeyArgument.FORMS
+                        + ". `softsign show` prints the public key of any share.")
         private String publicKey;
 
         @Mixin
@@ -191,7 +194,7 @@ final class ShareCommands {
             require(isThreshold(threshold), THRESHOLDS);
             ShareFile file = shares.file(shares.publicKey(publicKey), threshold, List.of(), environment.random());
             ShareKeyFile.create(SecretFile.ofThisProcess(), path, file);
-            output.print("wrote a share file without a share to " + path, path, file);
+            output.print("wrote an empty share file to " + path, path, file);
             return 0;
         }
     }
@@ -251,7 +254,7 @@ final class ShareCommands {
                 throw new KeyFaultException(
                         MessageCode.FILE_NOT_WRITTEN,
                         in + " has the threshold " + file.threshold() + ", not " + threshold.get(),
-                        "Leave out --threshold: a share file contains its threshold.");
+                        "Omit --threshold, because a share file already contains its threshold.");
             }
             if (options.encrypted()) {
                 file = options.file(
@@ -278,14 +281,14 @@ final class ShareCommands {
         if (!empty.publicKey().equals(file.publicKey()) || (differs && typed)) {
             throw new KeyFaultException(
                     MessageCode.FILE_EXISTS,
-                    out + " waits for a share of " + described(empty) + ", but " + in + " would be one of "
+                    out + " expects a share of " + described(empty) + ", but " + in + " is a share of "
                             + described(file),
-                    "Take the shard of this chain, with Horcrux' config.yaml beside it.");
+                    "Use the shard for this chain, and put the config.yaml of Horcrux in the same directory.");
         }
         if (empty.salt().isPresent() && file.salt().isEmpty()) {
             throw new KeyFaultException(
                     MessageCode.KEY_PASSPHRASE_MISSING,
-                    out + " is encrypted, and the share would not be",
+                    out + " is encrypted, but the imported share would be unencrypted",
                     "Add --encrypt or --passphrase-file.");
         }
         try {
@@ -307,9 +310,10 @@ final class ShareCommands {
     @Command(
             name = "combine",
             description = {
-                "Puts a key together again from as many shares as its threshold, or from shards of Horcrux. Run it on a"
-                        + " machine that is offline.",
-                "Before another signer gets the key, seal it in the cluster with raftkms state export --final."
+                "Combine key shares or Horcrux shards into the whole key.",
+                "Run this command on an offline machine. You need enough shares to reach the threshold.",
+                "Before you give the key to another signer, seal it in the cluster with `raftkms state"
+                        + " export --final`."
             })
     static final class CombineCommand extends BaseCommand {
         /** The forms that the key may get. */
@@ -335,9 +339,9 @@ final class ShareCommands {
                 names = {"-f", "--format"},
                 defaultValue = "json",
                 description = {
-                    "Form of the key: ${DEFAULT-VALUE}, a priv_validator_key.json; base64, a softsign key file; or expanded,"
-                            + " which only tmkms reads.",
-                    "Shares that come from Horcrux give only the expanded form."
+                    "Write the key in this format: ${DEFAULT-VALUE} (priv_validator_key.json, the"
+                            + " default), base64 (softsign key file) or expanded (tmkms only).",
+                    "Shares that come from Horcrux support only the expanded format."
                 })
         private Form format;
 
@@ -345,19 +349,19 @@ final class ShareCommands {
                 names = "--out",
                 required = true,
                 paramLabel = "FILE",
-                description = "The file to create, with mode 0600; it must not exist.")
+                description = "Write the key to this new file (mode 0600).")
         private Path out;
 
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "The file with the passphrase of the encrypted shares (default: asks for each).")
+                description = "Read the passphrase of the encrypted shares from this file (default: prompt for each share).")
         private Path passphraseFile;
 
         @Mixin
         private KeyOutput output;
 
-        @Parameters(paramLabel = "SHARE", arity = "1..*", description = "Share files, or shards of Horcrux.")
+        @Parameters(paramLabel = "SHARE", arity = "1..*", description = "The share files or Horcrux shards.")
         private List<Path> files;
 
         CombineCommand(Environment environment) {
@@ -385,11 +389,11 @@ final class ShareCommands {
             output.print(
                     "combined " + given.size() + " shares into " + out
                             + (format == Form.EXPANDED
-                                    ? ", which tmkms reads with key_format = \"base64\", but neither a validator node nor"
-                                            + " Horcrux nor raftkms"
+                                    ? ". Only tmkms can read this file, with key_format = \"base64\""
                                     : "")
-                            + "; two signers with one key can sign twice, so let another signer use it only after raftkms"
-                            + " state export --final, and with the state file from there",
+                            + ". Two signers with the same key can double-sign. Before another signer uses"
+                                    + " the key, run raftkms state export --final and give that signer the"
+                                    + " exported state file",
                     out,
                     first.publicKey());
             return 0;
@@ -400,13 +404,13 @@ final class ShareCommands {
                     ? List.of(shard(file))
                     : open(file, Optional.ofNullable(passphraseFile)).shares();
             if (shares.isEmpty()) {
-                throw refusal(file + " has no share: its member waited for a repair");
+                throw refusal(file + " contains no share; its member was waiting for a repair");
             }
             ConsensusPublicKey key = shares.get(0).publicKey();
             for (Given other : before) {
                 if (!other.newest().publicKey().equals(key)) {
-                    throw refusal(file + " is a share of key " + ConsensusAddress.of(key) + ", and " + other.file()
-                            + " one of key "
+                    throw refusal(file + " is a share of key " + ConsensusAddress.of(key) + ", but " + other.file()
+                            + " is a share of key "
                             + ConsensusAddress.of(other.newest().publicKey()));
                 }
                 if (other.newest().index() == shares.get(0).index()) {
@@ -449,10 +453,11 @@ final class ShareCommands {
                             one.newest().generation() == given.get(0).newest().generation());
             throw refusal(
                     oneGeneration
-                            ? "these shares do not give their key: they are of different splits, or too few shards of Horcrux"
-                            : "a refresh lies between these shares: "
+                            ? "these shares cannot be combined: they come from different splits, or there"
+                                    + " are too few Horcrux shards"
+                            : "these shares come from different refreshes: "
                                     + given.stream()
-                                            .map(one -> one.file() + " is of generation "
+                                            .map(one -> one.file() + " is from generation "
                                                     + one.newest().generation())
                                             .collect(Collectors.joining(", ")));
         }
@@ -461,15 +466,15 @@ final class ShareCommands {
             if (format == Form.EXPANDED) {
                 return ExpandedKey.encode(key.scalar())
                         .orElseThrow(
-                                () -> refusal("this key was not made from a seed, and tmkms would read another one"));
+                                () -> refusal("this key was not generated from a seed, so tmkms would read it as a different key"));
             }
             byte[] bytes = key.seed()
                     .orElseThrow(() -> new CommandException(
                             MessageCode.SHARES_NOT_COMBINED,
-                            "these shares give the key's scalar, but not the seed that an ordinary key file has: Horcrux"
-                                    + " does not keep it. Nothing was written",
-                            "use your backup of priv_validator_key.json. Without one, -f expanded writes a key that tmkms"
-                                    + " reads, but neither a validator node nor Horcrux nor raftkms"));
+                            "a standard key file needs the key's seed, but shares from Horcrux contain"
+                                    + " only the scalar. Nothing was written",
+                            "Use your backup of priv_validator_key.json. If you have no backup, use -f"
+                                    + " expanded to write a key that only tmkms can read."));
             try (SecretSeed seed = SecretSeed.copyOf(bytes)) {
                 return format == Form.JSON ? new PrivValidatorKeyFile(seed).encode() : SoftsignKey.encode(seed);
             }

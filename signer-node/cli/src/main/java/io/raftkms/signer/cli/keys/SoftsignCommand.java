@@ -46,7 +46,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "softsign",
         description =
-                "Makes, imports, exports, encrypts, splits and shows consensus keys in files. No key is ever overwritten.",
+                {
+                "Manage key files and key shares.",
+                "These commands never overwrite a key."
+                },
         subcommands = {
             SoftsignCommand.KeygenCommand.class,
             SoftsignCommand.ImportCommand.class,
@@ -69,9 +72,9 @@ public final class SoftsignCommand extends CommandGroup {
 
     /** A mistyped passphrase would lock the key for ever. */
     static Passphrase typedTwice(PassphrasePrompt prompt, Object locked) throws KeyFaultException {
-        Passphrase first = typed(prompt, "New passphrase of " + locked);
+        Passphrase first = typed(prompt, "New passphrase for " + locked);
         boolean same = false;
-        try (Passphrase second = typed(prompt, "The same again")) {
+        try (Passphrase second = typed(prompt, "Repeat the passphrase")) {
             same = first.sameAs(second);
         } finally {
             if (!same) {
@@ -81,8 +84,8 @@ public final class SoftsignCommand extends CommandGroup {
         if (!same) {
             throw new KeyFaultException(
                     MessageCode.KEY_PASSPHRASE_WRONG,
-                    "the two passphrases differ; nothing was written",
-                    "Type it again.");
+                    "the passphrases do not match; nothing was written",
+                    "Run the command again.");
         }
         return first;
     }
@@ -91,17 +94,19 @@ public final class SoftsignCommand extends CommandGroup {
         return prompt.ask(question)
                 .orElseThrow(() -> new KeyFaultException(
                         MessageCode.KEY_PASSPHRASE_MISSING,
-                        "no passphrase was typed",
-                        "Run the command on a terminal, or name a file with --passphrase-file."));
+                        "no passphrase was entered",
+                        "Run the command in a terminal, or use --passphrase-file."));
     }
 
     /** {@code softsign keygen [-t consensus] PATH}. */
     @Command(
             name = "keygen",
             description = {
-                "Makes a new key in a file of mode 0600: base64 of an Ed25519 seed, or a priv_validator_key.json with a"
-                        + " key of another type.",
-                "Use it as a consensus key, or as the connection identity (secret_key in [[validator]]), never as both."
+                "Generate a new key file.",
+                "An Ed25519 key is written as a base64 seed. Other key types are written in the format"
+                        + " of priv_validator_key.json. The file has mode 0600.",
+                "Use the key either as a consensus key or as a connection identity (secret_key in"
+                        + " [[validator]]), never as both."
             })
     public static final class KeygenCommand extends BaseCommand {
         /** The kinds of key that tmkms can make. */
@@ -118,15 +123,15 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = {"-t", "--type"},
                 defaultValue = "consensus",
-                description = "Type of key. Only ${DEFAULT-VALUE} keys are supported; account keys sign transactions.")
+                description = "Set the key type. Only ${DEFAULT-VALUE} keys are supported, not account keys.")
         private Use type;
 
         @Option(
                 names = "--algorithm",
                 defaultValue = "ed25519",
                 description =
-                        "${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). All but ed25519 are only for chains whose"
-                                + " validators may have such keys.")
+                        "Use this algorithm: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}). The"
+                                + " chain must allow the algorithm for validator keys.")
         private KeyType algorithm;
 
         @Mixin
@@ -144,7 +149,8 @@ public final class SoftsignCommand extends CommandGroup {
             if (type == Use.ACCOUNT) {
                 throw new KeyFaultException(
                         MessageCode.KEY_TYPE_UNSUPPORTED,
-                        "account keys sign transactions, which raftkms does not do; it makes consensus keys only");
+                        "account keys are not supported, because raftkms does not sign transactions; it"
+                                + " creates consensus keys only");
             }
             output.requireUsablePrefix();
             try (SecretSeed seed = SecretSeed.random(algorithm, environment.random())) {
@@ -159,9 +165,10 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "import",
             description = {
-                "Copies the validator's key out of a priv_validator_key.json into a softsign file of mode 0600.",
-                "If IN is a shard of Horcrux or a share file, OUT becomes a share file. It may then exist as a file without a"
-                        + " share, for the same key."
+                "Import a validator key, a key share or a Horcrux shard.",
+                "If IN is a key, such as a priv_validator_key.json, OUT becomes a softsign key file (mode 0600).",
+                "If IN is a Horcrux shard or a share file, OUT becomes a share file. In this case, OUT"
+                        + " can be an existing empty share file for the same key."
             })
     public static final class ImportCommand extends BaseCommand {
         /** The forms that IN may have. */
@@ -179,24 +186,25 @@ public final class SoftsignCommand extends CommandGroup {
                 names = {"-f", "--format"},
                 defaultValue = "json",
                 description = {
-                    "Form of IN: ${DEFAULT-VALUE}, a priv_validator_key.json. The value of its private key alone, in base64 or"
-                            + " hexadecimal digits, and a softsign key file are recognized, too.",
-                    "hex also takes 64 hexadecimal digits, which are a private key or a public one: compare the address that"
-                            + " is printed with the validator's."
+                    "Read IN in this format (default: ${DEFAULT-VALUE}, a priv_validator_key.json)."
+                            + " Softsign key files and bare key values in base64 or hexadecimal are detected"
+                            + " automatically.",
+                    "Use `hex` for a key of 64 hexadecimal digits. A public key looks the same, so check"
+                            + " that the printed address is your validator's address."
                 })
         private Form format;
 
         @Option(
                 names = "--algorithm",
                 description =
-                        "Set the key's type if IN holds only the 32 bytes of the private key, in base64 or hexadecimal:"
-                                + " ${COMPLETION-CANDIDATES}. Without it, such a key is an ed25519 key.")
+                        "Set the key type if IN contains only the 32 key bytes in base64 or hexadecimal:"
+                                + " ${COMPLETION-CANDIDATES} (default: ed25519).")
         private KeyType algorithm;
 
         @Option(
                 names = "--threshold",
                 paramLabel = "T",
-                description = "Give the threshold of a Horcrux shard that has no config.yaml beside it.")
+                description = "Set the threshold of a Horcrux shard if there is no config.yaml next to it.")
         private Integer threshold;
 
         @Mixin
@@ -205,7 +213,7 @@ public final class SoftsignCommand extends CommandGroup {
         @Mixin
         private KeyOutput output;
 
-        @Parameters(index = "0", paramLabel = "IN", description = "The file that has the key.")
+        @Parameters(index = "0", paramLabel = "IN", description = "The file that contains the key.")
         private Path in;
 
         @Parameters(index = "1", paramLabel = "OUT", description = "The file to create; it must not exist.")
@@ -222,7 +230,7 @@ public final class SoftsignCommand extends CommandGroup {
             Content content = Content.of(in);
             if (content != Content.OTHER) {
                 importShare(content);
-                exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the share"));
+                exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the share"));
                 return 0;
             }
             try (SecretSeed seed = algorithm == null
@@ -230,8 +238,8 @@ public final class SoftsignCommand extends CommandGroup {
                     : files().readToImport(in, algorithm)) {
                 require(
                         threshold == null && !shares.encrypted(),
-                        in + " has a whole key, and --threshold, --encrypt and --passphrase-file are for a share; see"
-                                + " softsign split and softsign encrypt");
+                        in + " contains a whole key, but --threshold, --encrypt and --passphrase-file apply"
+                                + " only to shares; use softsign split or softsign encrypt");
                 files().create(out, seed);
                 output.print(
                         "imported " + in + " into " + out + KeyOutput.format(seed.type())
@@ -239,7 +247,7 @@ public final class SoftsignCommand extends CommandGroup {
                         out,
                         seed.publicKey());
             }
-            exposure.ifPresent(sentence -> output.warn(sentence + "; whoever could read it may have the key"));
+            exposure.ifPresent(sentence -> output.warn(sentence + "; other users may have copied the key"));
             return 0;
         }
 
@@ -247,7 +255,7 @@ public final class SoftsignCommand extends CommandGroup {
 
             require(
                     algorithm == null || algorithm == KeyType.ED25519,
-                    in + " is a share, and only ed25519 keys have shares");
+                    in + " is a share, but only ed25519 keys can have shares");
             require(threshold == null || ShareCommands.isThreshold(threshold), ShareCommands.THRESHOLDS);
             Optional<Integer> known = Optional.ofNullable(threshold);
             if (content == Content.SHARD) {
@@ -266,9 +274,11 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "export",
             description = {
-                "Copies a key file into a priv_validator_key.json of mode 0600, for a validator node that signs by itself.",
-                "Before the node starts with it, seal the key here with raftkms state export --final, and replace the node's"
-                        + " data/priv_validator_state.json with the file from there."
+                "Export a key file as a priv_validator_key.json.",
+                "Use the exported file (mode 0600) for a validator node that signs without a remote signer.",
+                "Before you start the node with this key, seal the key with `raftkms state export"
+                        + " --final`. Replace the node's data/priv_validator_state.json with the exported state"
+                        + " file."
             })
     public static final class ExportCommand extends BaseCommand {
         /** The forms that OUT may get. */
@@ -308,7 +318,7 @@ public final class SoftsignCommand extends CommandGroup {
                 PrivValidatorKeyFile key = new PrivValidatorKeyFile(seed.publicKey(), seed);
                 require(
                         format != Form.AMINO || seed.type() == KeyType.ED25519,
-                        "--format amino is only for ed25519 keys, and this is a " + seed.type() + " key");
+                        "--format amino is only for ed25519 keys, but this is a " + seed.type() + " key");
                 byte[] content = format == Form.AMINO ? key.encodeAmino() : key.encode();
                 try {
                     SecretFile.ofThisProcess().create(out, content);
@@ -317,10 +327,11 @@ public final class SoftsignCommand extends CommandGroup {
                 }
                 output.print(
                         "exported " + in + " into " + out
-                                + "; two signers with one key can sign twice, so let the node sign"
-                                + " only after raftkms state export --final, and with the file from there as its"
-                                + " data/priv_validator_state.json. The file that lies there now is of height 0 or old: with"
-                                + " it, the node signs again what was signed here",
+                                + ". Two signers with the same key can double-sign. Before you start the node, run"
+                                + " raftkms state export --final and replace the node's"
+                                + " data/priv_validator_state.json with the exported state file. The node's"
+                                + " current state file is outdated, and starting with it can cause a double"
+                                + " signature",
                         out,
                         key.publicKey());
             }
@@ -332,8 +343,9 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "encrypt",
             description = {
-                "Write an encrypted copy of a key or share file (mode 0600). OpenSSL can read an encrypted Ed25519 key.",
-                "If IN is encrypted already, OUT gets a new passphrase."
+                "Write an encrypted copy of a key or share file.",
+                "The copy has mode 0600. OpenSSL can read an encrypted Ed25519 key.",
+                "To change a passphrase, pass the encrypted file as IN."
             })
     public static final class EncryptCommand extends BaseCommand {
         private final SecretFile secrets;
@@ -342,7 +354,7 @@ public final class SoftsignCommand extends CommandGroup {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "The file with the passphrase of OUT (default: asks for it twice).")
+                description = "Read the passphrase for OUT from this file (default: prompt).")
         private Path passphraseFile;
 
         @Mixin
@@ -396,12 +408,12 @@ public final class SoftsignCommand extends CommandGroup {
     /** {@code softsign decrypt IN OUT [--passphrase-file FILE]}. */
     @Command(
             name = "decrypt",
-            description = "Copies an encrypted key file or share file into one of mode 0600 that is not.")
+            description = "Write a decrypted copy of a key or share file (mode 0600).")
     public static final class DecryptCommand extends BaseCommand {
         @Option(
                 names = "--passphrase-file",
                 paramLabel = "FILE",
-                description = "The file with the passphrase of IN (default: asks for it).")
+                description = "Read the passphrase for IN from this file (default: prompt).")
         private Path passphraseFile;
 
         @Mixin
@@ -440,11 +452,14 @@ public final class SoftsignCommand extends CommandGroup {
     @Command(
             name = "show",
             description =
-                    "Shows public key and address of a key file, a share file or a shard of Horcrux; never a secret.")
+                    {
+                    "Show the public key and address of a key file.",
+                    "The command also accepts share files and Horcrux shards. It never prints a secret."
+                    })
     public static final class ShowCommand extends BaseCommand {
         @Option(
                 names = {"-f", "--format"},
-                description = "Form of the file: ${COMPLETION-CANDIDATES} (default: detected from its content).")
+                description = "Read the file in this format: ${COMPLETION-CANDIDATES} (default: detect the format).")
         private SoftsignFormat format;
 
         @Mixin
@@ -485,10 +500,10 @@ public final class SoftsignCommand extends CommandGroup {
                 names = "--prefix",
                 defaultValue = "cosmos",
                 paramLabel = "PREFIX",
-                description = "The " + ConsensusPrefix.HELP + " (default: ${DEFAULT-VALUE}).")
+                description = "Use this " + ConsensusPrefix.HELP + " (default: ${DEFAULT-VALUE}).")
         private String prefix;
 
-        @Option(names = "--json", description = "Prints one JSON object.")
+        @Option(names = "--json", description = "Print the result as JSON.")
         private boolean json;
 
         /** Called before anything is written, so that a wrong option does not leave a key behind. */
@@ -526,7 +541,7 @@ public final class SoftsignCommand extends CommandGroup {
             print(
                     "",
                     shard.publicKey(),
-                    shard.index() + ", a shard of Horcrux"
+                    shard.index() + ", a Horcrux shard"
                             + threshold
                                     .map(found -> ", threshold " + found + " in its config.yaml")
                                     .orElse(""),

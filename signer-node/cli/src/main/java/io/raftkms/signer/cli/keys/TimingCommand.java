@@ -16,13 +16,16 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "timing",
         description = {
-            "Measure whether the operations on shares and nonces take a time that depends on the secret.",
-            "Uses no key file. The last line is a control that must differ; if it does not, the machine is too busy to tell."
+            "Test threshold signing for timing leaks.",
+            "The command measures whether the duration of operations on shares and nonces depends on the"
+                    + " secret. It uses no key file.",
+            "The last line is a control that must show a difference. If it does not, the machine is too"
+                    + " busy for a reliable result."
         },
         exitCodeList = {
-            "0:only the control differs",
-            "1:another line differs, or the control does not",
-            "2:wrong options"
+            "0:only the control shows a difference",
+            "1:an operation shows a difference, or the control shows none",
+            "2:invalid options"
         })
 final class TimingCommand implements Callable<Integer> {
     private static final int LEAST = 100;
@@ -35,13 +38,13 @@ final class TimingCommand implements Callable<Integer> {
             names = "--samples",
             paramLabel = "N",
             defaultValue = "20000",
-            description = "For each line; default: ${DEFAULT-VALUE}.")
+            description = "Take this many samples for each line (default: ${DEFAULT-VALUE}).")
     private int samples;
 
     @Override
     public Integer call() {
         if (samples < LEAST || samples > MOST) {
-            throw new ParameterException(spec.commandLine(), "--samples is " + LEAST + " to " + MOST);
+            throw new ParameterException(spec.commandLine(), "--samples must be from " + LEAST + " to " + MOST);
         }
         PrintWriter out = spec.commandLine().getOut();
         out.printf(Locale.ROOT, "%-18s %-7s %10s %14s %8s%n", "OPERATION", "SECRET", "MEAN NS", "DIFFERENCE NS", "T");

@@ -36,7 +36,10 @@ import picocli.CommandLine.TypeConversionException;
 /** {@code yubihsm}, the parent of its subcommands, which have the names that they have in tmkms. */
 @Command(
         name = "yubihsm",
-        description = "Prepares the YubiHSM 2 of [[providers.yubihsm]]: passwords, keys, backups.",
+        description = {
+        "Set up a YubiHSM 2 and manage its keys.",
+        "The device is configured in [[providers.yubihsm]]."
+        },
         subcommands = {
             YubiHsmCommand.DetectCommand.class,
             YubiHsmSetupCommand.class,
@@ -44,7 +47,10 @@ import picocli.CommandLine.TypeConversionException;
             YubiHsmKeysCommand.class
         })
 public final class YubiHsmCommand extends CommandGroup {
-    @Command(name = "detect", description = "Shows the YubiHSM 2 behind the configured connector. Needs no password.")
+    @Command(name = "detect", description = {
+    "Show the YubiHSM 2 at the configured connector.",
+    "No password is needed."
+    })
     static final class DetectCommand extends BaseCommand {
         @Mixin
         private ConfigurationOption configuration;
@@ -80,7 +86,10 @@ public final class YubiHsmCommand extends CommandGroup {
     @Command(
             name = "test",
             description =
-                    "Signs a text that means nothing several times, checks the signatures, and shows how long they took.")
+                    {
+                    "Test a key and measure its signing time.",
+                    "The command signs a test message several times, and verifies each signature."
+                    })
     static final class TestCommand extends BaseCommand {
         private static final int MOST = 100_000;
         private static final double NANOS = 1_000_000.0;
@@ -95,14 +104,14 @@ public final class YubiHsmCommand extends CommandGroup {
                 names = "--count",
                 defaultValue = "10",
                 paramLabel = "COUNT",
-                description = "Number of signatures: ${DEFAULT-VALUE}.")
+                description = "Sign this many times (default: ${DEFAULT-VALUE}).")
         private int count;
 
         @Parameters(
                 arity = "0..1",
                 paramLabel = "KEY",
                 converter = ObjectId.class,
-                description = "Id of the key (default: the first of the configuration).")
+                description = "The id of the key (default: the first key in the configuration).")
         private Integer key;
 
         /** What {@code --json} prints. */
@@ -115,7 +124,7 @@ public final class YubiHsmCommand extends CommandGroup {
         @Override
         public Integer call() throws KeyFaultException {
             if (count < 1 || count > MOST) {
-                throw usage("--count is 1 to " + MOST);
+                throw usage("--count must be from 1 to " + MOST);
             }
             int id = key == null ? configuredKey() : key;
             long[] nanos = device.inSession(environment, session -> signed(session, id));
@@ -132,7 +141,7 @@ public final class YubiHsmCommand extends CommandGroup {
         private int configuredKey() {
             return device.settings(environment).keys().stream()
                     .findFirst()
-                    .orElseThrow(() -> usage("the configuration names no key: give its id, as in yubihsm test 1"));
+                    .orElseThrow(() -> usage("the configuration lists no key; specify a key id, for example: raftkms yubihsm test 1"));
         }
 
         private long[] signed(YubiHsm session, int id) throws KeyUnusableException {
@@ -145,7 +154,7 @@ public final class YubiHsmCommand extends CommandGroup {
                 nanos[i] = System.nanoTime() - begun;
                 if (!verifier.verifies(VerifiedKey.SELF_TEST, signature)) {
                     throw new KeyUnusableException(
-                            "a signature of key " + id + " of " + session + " is wrong: do not use this device");
+                            "key " + id + " of " + session + " produced an invalid signature; do not use this device");
                 }
             }
             return nanos;
@@ -163,13 +172,13 @@ public final class YubiHsmCommand extends CommandGroup {
                 names = "--auth-key",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Authentication key that opens the session (default: that of the configuration).")
+                description = "Log in with this authentication key (default: the configured key).")
         private Integer authKey;
 
         @Option(
                 names = "--password-file",
                 paramLabel = "FILE",
-                description = "The file with its password (default: that of the configuration).")
+                description = "Read the authentication key's password from this file (default: the configured password).")
         private Path passwordFile;
 
         /** Work in a session. */
@@ -185,7 +194,8 @@ public final class YubiHsmCommand extends CommandGroup {
                 throw new CommandException(
                         MessageCode.CONFIGURATION_MISSING_KEY,
                         "the configuration has no [[providers.yubihsm]]",
-                        "Add it with adapter and auth; docs/keys.md has an example.");
+                        "Add the table with the settings `adapter` and `auth`. For an example, see"
+                                + " docs/operate/keys/yubihsm.md.");
             }
             List<URI> devices =
                     found.stream().map(YubiHsmAccess::connector).distinct().toList();
@@ -193,7 +203,7 @@ public final class YubiHsmCommand extends CommandGroup {
                 throw new CommandException(
                         MessageCode.CONFIGURATION_MISSING_KEY,
                         "the configuration has several devices: " + devices,
-                        "Name a file with -c that has only the one that you mean.");
+                        "Use -c to pass a configuration with exactly one device.");
             }
             return found.get(0);
         }
@@ -245,7 +255,7 @@ public final class YubiHsmCommand extends CommandGroup {
             } catch (NumberFormatException e) {
                 // Said below.
             }
-            throw new TypeConversionException("an id is 1 to " + HIGHEST + ", or 0x0001 to 0xffff");
+            throw new TypeConversionException("an id must be from 1 to " + HIGHEST + " (0x0001 to 0xffff)");
         }
     }
 }

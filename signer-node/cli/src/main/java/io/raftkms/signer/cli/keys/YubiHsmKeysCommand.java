@@ -41,7 +41,10 @@ import picocli.CommandLine.Spec;
 /** {@code yubihsm keys}, the parent of its subcommands. */
 @Command(
         name = "keys",
-        description = "Lists, makes, imports and exports consensus keys in a YubiHSM 2. Nothing is ever overwritten.",
+        description = {
+        "Manage the consensus keys in a YubiHSM 2.",
+        "These commands never overwrite a key or a file."
+        },
         subcommands = {
             YubiHsmKeysCommand.ListCommand.class,
             YubiHsmKeysCommand.GenerateCommand.class,
@@ -50,7 +53,7 @@ import picocli.CommandLine.Spec;
         })
 final class YubiHsmKeysCommand extends CommandGroup {
     /** {@code yubihsm keys list}. */
-    @Command(name = "list", description = "Lists the asymmetric keys in the device with their addresses.")
+    @Command(name = "list", description = "List the asymmetric keys in the device and their addresses.")
     static final class ListCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
@@ -81,7 +84,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                     }
                 }
                 if (keys.isEmpty()) {
-                    text.println("no keys that this authentication key can see");
+                    text.println("no keys are visible to this authentication key");
                 }
             });
             return 0;
@@ -108,8 +111,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
     @Command(
             name = "generate",
             description = {
-                "Makes a new Ed25519 key in the device.",
-                "Every member needs the same key: export it, and import the backup into the other devices."
+                "Generate a new Ed25519 key in the device.",
+                "Every member needs the same key. Export a backup of the key, and import it into the other devices."
             })
     static final class GenerateCommand extends BaseCommand {
         /** To try a prefix with, before there is a key. */
@@ -128,7 +131,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Option(
                 names = "--non-exportable",
                 description =
-                        "The key can never leave this device, not even as a backup. If the device breaks, it is lost.")
+                        "Prevent any export of the key, including backups. If the device fails, the key is lost.")
         private boolean nonExportable;
 
         /** The only type of tmkms that a signer uses. */
@@ -145,19 +148,19 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-t", "--type"},
                 defaultValue = "consensus",
                 paramLabel = "TYPE",
-                description = "Only ${COMPLETION-CANDIDATES}.")
+                description = "Set the key type. Only ${COMPLETION-CANDIDATES} is supported.")
         private Type type;
 
         @Option(
                 names = {"-p", "--prefix"},
                 paramLabel = "PREFIX",
-                description = "Also shows the public key in bech32, as with cosmosvalconspub.")
+                description = "Also show the public key in bech32 with this prefix, such as cosmosvalconspub.")
         private String prefix;
 
         @Option(
                 names = {"-b", "--backup"},
                 paramLabel = "FILE",
-                description = "Also writes a backup, as `keys export` does; the file must not exist.")
+                description = "Also write a backup to this new file, like `keys export`.")
         private Path backup;
 
         @Option(
@@ -165,10 +168,10 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "The wrap key of the backup: ${DEFAULT-VALUE}.")
+                description = "Encrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
-        @Parameters(paramLabel = "ID", converter = ObjectId.class, description = "Id of the new key; it must be free.")
+        @Parameters(paramLabel = "ID", converter = ObjectId.class, description = "An unused id for the new key.")
         private Integer key;
 
         GenerateCommand(Environment environment) {
@@ -190,7 +193,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 return KeyLine.of(session, key);
             });
             result.print(made, out -> {
-                out.println("made " + made);
+                out.println("created " + made);
                 if (prefix != null) {
                     out.println(PublicKeyText.bech32(ConsensusPublicKey.ofHex(made.publicKey()), prefix));
                 }
@@ -204,7 +207,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         /** Checked before there is a key. */
         private void requireUsableOptions() {
             if (backup != null && nonExportable) {
-                throw usage("there is no backup of a key that is --non-exportable: leave out one of the two");
+                throw usage("--backup cannot be combined with --non-exportable");
             }
             if (prefix != null) {
                 try {
@@ -222,8 +225,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
             } catch (KeyFaultException e) {
                 throw new KeyFaultException(
                         e.fault(),
-                        "the key was made, but not its backup: " + e.getMessage(),
-                        "Run yubihsm keys export --id " + key + " as soon as that is corrected.");
+                        "the key was created, but the backup failed: " + e.getMessage(),
+                        "Fix the cause, then run `raftkms yubihsm keys export --id " + key + "`.");
             }
             PrintWriter err = err();
             err.println("wrote a backup to " + target + ", for devices with the same wrap key " + wrapKey);
@@ -235,8 +238,11 @@ final class YubiHsmKeysCommand extends CommandGroup {
     @Command(
             name = "import",
             description =
-                    "Stores the validator's key in the device: from a priv_validator_key.json, from any key file that"
-                            + " `softsign import` takes, or from a backup.")
+                    {
+                    "Import a validator key into the device.",
+                    "The source can be a priv_validator_key.json, any key file that `softsign import`"
+                            + " accepts, or a backup."
+                    })
     static final class ImportCommand extends BaseCommand {
         @Mixin
         private DeviceOptions device;
@@ -263,15 +269,16 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-t", "--type"},
                 paramLabel = "TYPE",
                 description =
-                        "wrap for a backup of `keys export`; json and base64 for other key files, which are recognized"
-                                + " by themselves (default: wrap without --id, unless FILE is a priv_validator_key.json).")
+                        "Set the file type: `wrap` for a backup from `keys export`, or `json` or"
+                                + " `base64` for a key file. By default, FILE is read as a key file if you pass"
+                                + " --id or if it is a priv_validator_key.json, and as a backup otherwise.")
         private Form form;
 
         @Option(
                 names = {"-i", "--id"},
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "Id of the new key; it must be free. A backup has its own.")
+                description = "Store the key under this unused id. Omit this option for a backup, which contains its own id.")
         private Integer key;
 
         @Option(
@@ -279,13 +286,13 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "The wrap key of a backup: ${DEFAULT-VALUE}.")
+                description = "Decrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
-        @Option(names = "--non-exportable", description = "No backup of the key can be made from the device.")
+        @Option(names = "--non-exportable", description = "Prevent any export of the key, including backups.")
         private boolean nonExportable;
 
-        @Parameters(paramLabel = "FILE", description = "The file that has the key.")
+        @Parameters(paramLabel = "FILE", description = "The file that contains the key.")
         private Path file;
 
         ImportCommand(Environment environment) {
@@ -298,8 +305,8 @@ final class YubiHsmKeysCommand extends CommandGroup {
             if (backup == (key != null)) {
                 throw usage(
                         key == null
-                                ? "--id is missing: the id of the new key"
-                                : "a backup has its own id: leave out --id");
+                                ? "--id is missing; specify an id for the new key"
+                                : "a backup contains its own id; omit --id");
             }
             Path source = environment.directory().resolve(file).normalize();
             SecretFile files = SecretFile.ofThisProcess();
@@ -308,7 +315,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 out.println("imported " + stored);
                 out.println(
                         backup
-                                ? "compare the address with the validator's before a member uses the key"
+                                ? "check that this is your validator's address before a member uses the key"
                                 : "shred " + source + " once every member has the key and a backup exists");
             });
             return 0;
@@ -340,8 +347,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
     @Command(
             name = "export",
             description = {
-                "Writes a backup of a key, encrypted by the device with a wrap key.",
-                "`keys import -t wrap` stores it in another device that has the same wrap key."
+                "Write an encrypted backup of a key.",
+                "The device encrypts the backup with a wrap key. Use `keys import -t wrap` to restore it"
+                        + " on a device that has the same wrap key."
             })
     static final class ExportCommand extends BaseCommand {
         @Mixin
@@ -352,7 +360,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 required = true,
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "The key.")
+                description = "Export the key with this id.")
         private Integer key;
 
         @Option(
@@ -360,7 +368,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 defaultValue = "1",
                 paramLabel = "ID",
                 converter = ObjectId.class,
-                description = "The wrap key: ${DEFAULT-VALUE}.")
+                description = "Encrypt the backup with this wrap key (default: ${DEFAULT-VALUE}).")
         private Integer wrapKey;
 
         @Parameters(paramLabel = "FILE", description = "The file to create; it must not exist.")
@@ -405,7 +413,7 @@ final class YubiHsmKeysCommand extends CommandGroup {
         @Override
         public String toString() {
             String use = publicKey.isEmpty()
-                    ? "no Ed25519 key, cannot sign for a validator"
+                    ? "not an Ed25519 key, cannot sign for a validator"
                     : "address " + address + ", public_key = \"" + publicKey + "\"";
             return "key " + id + " \"" + label + "\": " + use + (exportable ? "" : ", not exportable");
         }
@@ -420,13 +428,14 @@ final class YubiHsmKeysCommand extends CommandGroup {
                 names = {"-l", "--label"},
                 defaultValue = "validator",
                 paramLabel = "TEXT",
-                description = "Label of the new key: ${DEFAULT-VALUE}.")
+                description = "Set the label of the new key (default: ${DEFAULT-VALUE}).")
         private String label;
 
         /** The label, which fits into the device. */
         String text() {
             if (label.getBytes(StandardCharsets.UTF_8).length > YubiHsm.LABEL) {
-                throw new ParameterException(command.commandLine(), "--label has at most " + YubiHsm.LABEL + " bytes");
+                throw new ParameterException(command.commandLine(), "--label must be at most " + YubiHsm.LABEL
+                        + " bytes");
             }
             return label;
         }
@@ -458,9 +467,9 @@ final class YubiHsmKeysCommand extends CommandGroup {
             }
             throw new KeyFaultException(
                     MessageCode.KEY_DAMAGED,
-                    file + " is no backup of a YubiHSM 2",
-                    "Name a file that `yubihsm keys export` has written. For other key files, leave out `-t wrap`, and give"
-                            + " the new key an id with --id.");
+                    file + " is not a YubiHSM 2 backup",
+                    "Use a file written by `yubihsm keys export`. For other key files, omit `-t wrap`"
+                            + " and set an id with --id.");
         }
     }
 }

@@ -33,9 +33,12 @@ import picocli.CommandLine.Option;
 @Command(
         name = "setup",
         description = {
-            "Prepares a new or reset device: replaces the factory's authentication key, whose password everybody knows,"
-                    + " by one for the administrator and one that may only sign, and stores a wrap key for backups.",
-            "Their secrets are in files of mode 600. Files that exist are used again: take the same for every device."
+            "Set up a new or factory-reset device.",
+            "The command removes the factory authentication key, which has a publicly known password. It"
+                    + " creates an authentication key for the administrator, an authentication key that can only"
+                    + " sign, and a wrap key for backups.",
+            "The three secrets are stored in files (mode 0600). Existing files are reused. Use the same"
+                    + " files for every device."
         })
 final class YubiHsmSetupCommand extends BaseCommand {
     /** An authentication key has 128 bits for each of its purposes. */
@@ -52,13 +55,13 @@ final class YubiHsmSetupCommand extends BaseCommand {
             defaultValue = "",
             paramLabel = "DIR",
             description =
-                    "Directory for yubihsm-admin.password and yubihsm-wrap.key (default: the current one). Members"
-                            + " need neither: keep them offline.")
+                    "Store yubihsm-admin.password and yubihsm-wrap.key in this directory (default: the"
+                            + " current directory). Members do not need these files, so keep them offline.")
     private Path directory;
 
     @Option(
             names = {"-r", "--restore"},
-            description = "Make a clone of another device: all three secrets must exist.")
+            description = "Reuse the secrets of another device. All three secret files must exist.")
     private boolean restore;
 
     @Option(
@@ -66,10 +69,10 @@ final class YubiHsmSetupCommand extends BaseCommand {
             defaultValue = "9",
             paramLabel = "ID",
             converter = ObjectId.class,
-            description = "Id of the administrator's authentication key: ${DEFAULT-VALUE}.")
+            description = "Use this id for the administrator's authentication key (default: ${DEFAULT-VALUE}).")
     private Integer adminKey;
 
-    @Option(names = "--yes", description = "Change the device without asking.")
+    @Option(names = "--yes", description = "Change the device without asking for confirmation.")
     private boolean yes;
 
     /** Where the secrets are. */
@@ -84,13 +87,13 @@ final class YubiHsmSetupCommand extends BaseCommand {
         YubiHsmAccess settings = DeviceOptions.configured(environment, configuration);
         if (adminKey == settings.authKey() || adminKey == YubiHsm.FACTORY_KEY) {
             throw usage("--admin-key " + adminKey
-                    + " is taken, by the factory's key or by key of auth in the configuration");
+                    + " is already used by the factory key or by the `auth` key in the configuration");
         }
         Path signer = settings.password()
                 .file()
                 .orElseThrow(() ->
-                        usage("name a password_file instead of a password in auth of [[providers.yubihsm]]: the new"
-                                + " password of the member will be written there"));
+                        usage("set password_file instead of password in `auth` of [[providers.yubihsm]]; the"
+                                + " member's new password is written to that file"));
         Path out = environment.directory().resolve(directory).normalize();
         Places places = new Places(out.resolve("yubihsm-admin.password"), signer, out.resolve("yubihsm-wrap.key"));
         if (restore) {
@@ -107,7 +110,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
             store(connector, settings.authKey(), admin, member, wrapKey);
         }
         PrintWriter text = out();
-        text.println("done; next, store the validator's key:");
+        text.println("Setup is complete. Next, import the validator key:");
         text.println("raftkms yubihsm keys import --auth-key " + adminKey + " --password-file " + places.admin()
                 + " --id " + settings.keys().stream().findFirst().orElse(1) + " priv_validator_key.json");
         text.println("Then move " + places.admin() + " and " + places.wrapKey() + " off this host.");
@@ -120,8 +123,9 @@ final class YubiHsmSetupCommand extends BaseCommand {
             if (!Files.exists(file)) {
                 throw new KeyFaultException(
                         MessageCode.KEY_MISSING,
-                        file + " does not exist, and --restore makes no new secrets; nothing was changed",
-                        "Copy it from where the other device was set up, or name its directory with --out.");
+                        file + " does not exist, and --restore does not create new secrets; nothing was changed",
+                        "Copy the file from the host where you set up the other device, or pass its"
+                                + " directory with --out.");
             }
         }
     }
@@ -138,7 +142,7 @@ final class YubiHsmSetupCommand extends BaseCommand {
             throw new KeyFaultException(
                     MessageCode.KEY_DEVICE_FAILED,
                     session + " is not new: it has the authentication keys " + ids + "; nothing was changed",
-                    "If nothing in it is needed, reset it, and run this command again.");
+                    "If you no longer need any key in the device, reset the device and run this command again.");
         }
         return session.info();
     }
@@ -148,12 +152,13 @@ final class YubiHsmSetupCommand extends BaseCommand {
         PrintWriter err = err();
         err.println("This changes the YubiHSM 2 with serial number " + info.serial() + ", at " + settings.connector()
                 + ":");
-        err.println("1. Writes new secrets to these files, or takes those that exist: " + places.admin() + ", "
-                + places.signer() + ", " + places.wrapKey());
-        err.println("2. Stores authentication key " + adminKey + ", which may do everything.");
-        err.println("3. Removes the factory's authentication key " + YubiHsm.FACTORY_KEY
-                + ". From then on, whoever loses yubihsm-admin.password can only reset the device.");
-        err.println("4. Stores authentication key " + settings.authKey() + ", which may only sign.");
+        err.println("1. Writes new secrets to these files, or reuses the files if they exist: " + places.admin()
+                + ", " + places.signer() + ", " + places.wrapKey());
+        err.println("2. Stores authentication key " + adminKey + ", which has all permissions.");
+        err.println("3. Removes the factory authentication key " + YubiHsm.FACTORY_KEY
+                + ". If you lose yubihsm-admin.password after this, you can regain admin access only by resetting"
+                + " the device.");
+        err.println("4. Stores authentication key " + settings.authKey() + ", which can only sign.");
         err.println("5. Stores wrap key " + WRAP_KEY_ID + ", which encrypts backups.");
         err.flush();
         if (yes) {
@@ -161,10 +166,10 @@ final class YubiHsmSetupCommand extends BaseCommand {
         }
         Console console = System.console();
         if (console == null) {
-            throw usage("there is no terminal to ask on, and --yes was not given; nothing was changed");
+            throw usage("cannot ask for confirmation without a terminal, and --yes was not given; nothing was changed");
         }
         if (!info.serial().equals(console.readLine("Type the serial number to begin: "))) {
-            throw usage("the answer was not the serial number; nothing was changed");
+            throw usage("the serial number did not match; nothing was changed");
         }
     }
 
@@ -186,8 +191,9 @@ final class YubiHsmSetupCommand extends BaseCommand {
         } catch (KeyFaultException e) {
             throw new KeyFaultException(
                     e.fault(),
-                    "the setup stopped half-way: " + e.getMessage(),
-                    "The device has no consensus key yet: reset it, and run this command again with the same files.");
+                    "the setup did not finish: " + e.getMessage(),
+                    "The device holds no consensus key yet. Reset the device, and run this command again"
+                            + " with the same files.");
         }
     }
 
@@ -249,7 +255,8 @@ final class YubiHsmSetupCommand extends BaseCommand {
                 if (!sound) {
                     throw new KeyFaultException(
                             MessageCode.KEY_DAMAGED,
-                            file + " has no wrap key: that is one line of " + 2 * bytes + " hexadecimal digits");
+                            file + " does not contain a wrap key; expected one line of " + 2 * bytes
+                                    + " hexadecimal digits");
                 }
                 return decoded;
             } finally {

@@ -42,15 +42,15 @@ public final class LogCommand extends CommandGroup {
     @Command(
             name = "inspect",
             description = {
-                "Show the segments and entries of the Raft log in a data directory. Works offline, on a copy too, and changes"
-                        + " nothing.",
-                "On the directory of a running member the end of the open segment can look torn."
+                "Show the segments and entries of a Raft log.",
+                "The command works offline on a data directory or a copy, and changes nothing.",
+                "If the member is running, the last record of the open segment can appear incomplete."
             },
             exitCodeList = {
-                ExitHelp.OK + "shown, and all of it can be read",
+                ExitHelp.OK + "the log is intact",
                 ExitHelp.WRONG_USAGE,
-                ExitHelp.FILE + "there is no Raft log, or it cannot be read",
-                ExitHelp.STATE + "shown, and something in it is torn or damaged"
+                ExitHelp.FILE + "the Raft log is missing or unreadable",
+                ExitHelp.STATE + "part of the log is incomplete or damaged"
             })
     static final class LogInspectCommand extends BaseCommand {
         private static final int MOST = 100_000;
@@ -58,16 +58,16 @@ public final class LogCommand extends CommandGroup {
         @Parameters(paramLabel = "DATA_DIR", description = "A member's data directory, or a copy.")
         private Path directory;
 
-        @Option(names = "--from", paramLabel = "INDEX", description = "First entry to show.", defaultValue = "0")
+        @Option(names = "--from", paramLabel = "INDEX", description = "Start at this entry.", defaultValue = "0")
         private long from;
 
-        @Option(names = "--to", paramLabel = "INDEX", description = "Last entry to show; else the last one.")
+        @Option(names = "--to", paramLabel = "INDEX", description = "Stop after this entry (default: the last entry).")
         private long to = Long.MAX_VALUE;
 
         @Option(
                 names = "--limit",
                 paramLabel = "N",
-                description = "Show at most the first N of them, 0 to " + MOST + "; default: ${DEFAULT-VALUE}.",
+                description = "Show at most this many entries, from 0 to " + MOST + " (default: ${DEFAULT-VALUE}).",
                 defaultValue = "1000")
         private int limit;
 
@@ -80,7 +80,7 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            require(limit >= 0 && limit <= MOST, "--limit is 0 to " + MOST);
+            require(limit >= 0 && limit <= MOST, "--limit must be from 0 to " + MOST);
             Path at = environment.path(directory);
             List<LogReport.Entry> entries = new ArrayList<>();
             LogInspection found;

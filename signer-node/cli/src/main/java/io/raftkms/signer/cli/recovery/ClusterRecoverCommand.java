@@ -52,26 +52,27 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recover",
         description = {
-            "Create a new cluster from the remains of one that has permanently lost its majority: homes for new"
-                    + " members, and recovery.json.",
-            "Works offline on old members' data directories, copies of them, and bundles; changes none of them. A key"
-                    + " signs only above its highest mark in all sources plus the margin. docs/disaster-recovery.md"
-                    + " explains when to use this, and in which order.",
-            "NO CHECK OF THIS COMMAND REPLACES FENCING: an old member that comes back signs twice."
+            "Replace a cluster that has permanently lost its majority.",
+            "The command creates the home directories of a new cluster, and a recovery.json file.",
+            "It works offline, and only reads its sources: data directories of old members, copies of"
+                    + " them, and bundles. Each key will sign only above its highest high-water mark in the"
+                    + " sources plus the margin. Read docs/operate/recovery/README.md first.",
+            "YOU MUST DESTROY OR FENCE (ISOLATE) EVERY OLD MEMBER. An old member that comes back can"
+                    + " double-sign, and this command cannot prevent that."
         },
         exitCodeList = {
-            ExitHelp.OK + "homes and recovery.json are complete",
+            ExitHelp.OK + "the home directories and recovery.json were created",
             ExitHelp.WRONG_USAGE,
-            ExitHelp.CONFIGURATION + "an even number of members without --allow-even",
+            ExitHelp.CONFIGURATION + "the number of members is even, and --allow-even was not given",
             ExitHelp.FILE + "the directory is not empty or cannot be written, or the key file cannot be read",
             ExitHelp.KEY + "the key file is damaged or of an unsupported type",
             ExitHelp.STATE + "a source is damaged, and --accept-damage is not given",
-            ExitHelp.FOREIGN + "the sources are of more than one cluster",
+            ExitHelp.FOREIGN + "the sources belong to more than one cluster",
             ExitHelp.TLS + "the CA certificate cannot be used",
             ExitHelp.REFUSED
-                    + "a source is unusable or names no key, the margin is too small, an old member or a seal is not accounted"
-                    + " for, or another signer was seen",
-            ExitHelp.UNSAFE + "an old member answers"
+                    + "a source is unusable or contains no key, the margin is too small, --fenced or"
+                            + " --sealed-since is missing, or another signer was detected",
+            ExitHelp.UNSAFE + "an old member is still running"
         })
 public final class ClusterRecoverCommand extends NewClusterCommand {
     private static final Duration PROBE = Duration.ofSeconds(2);
@@ -85,70 +86,71 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     @Option(
             names = "--from",
             paramLabel = "DATA_DIR",
-            description = "Data directory of an old member, or a copy; give every one that is left.")
+            description = "Read this data directory of an old member, or a copy of it. Repeat for every directory that"
+                    + " you still have.")
     private List<Path> directories = List.of();
 
     @Option(
             names = "--bundle",
             paramLabel = "FILE",
-            description = "Bundle of state export; give every one that is left. Needs --bundle-ca.")
+            description = "Read this bundle from `state export`. Repeat for every bundle that you have. Requires --bundle-ca.")
     private List<Path> bundles = List.of();
 
     @Option(
             names = {"--old-ca", "--bundle-ca"},
             paramLabel = "CA.pem",
-            description = "CA certificate of the lost cluster, to verify its bundles and its definitions of chains.")
+            description = "Verify bundles and chain definitions with this CA certificate of the lost cluster.")
     private Path authority;
 
     @Option(
             names = "--without-definitions",
-            description = "Recover only the marks, and leave out the chains that the lost cluster defined.")
+            description = "Recover only the high-water marks, without the chain definitions.")
     private boolean withoutDefinitions;
 
-    @Option(names = "--accept-damage", description = "Continue although part of a source cannot be read.")
+    @Option(names = "--accept-damage", description = "Continue even if part of a source cannot be read.")
     private boolean acceptDamage;
 
     @Option(
             names = "--sealed-since",
             paramLabel = "CHAIN-ID|none",
-            description = "Needed if there are only bundles: a chain whose key was sealed for another signer after the"
-                    + " newest bundle was made, or none. Such a key stays sealed.")
+            description = "Keep this chain's key sealed, because it moved to another signer after the newest bundle"
+                    + " was created. Pass `none` if no key moved. Required if all sources are bundles.")
     private List<String> sealedSince = List.of();
 
     @Option(
             names = "--margin",
             required = true,
             paramLabel = "HEIGHTS",
-            description = "Heights to add to the highest one in all sources: at least the number of blocks that the"
-                    + " chain made between the latest source and the end of the old cluster.")
+            description = "Add this many heights to the highest mark in the sources. The margin must cover all blocks"
+                    + " between the newest source and the time when the old cluster stopped.")
     private long margin;
 
     @Option(
             names = "--chain-height",
             paramLabel = "H",
-            description = "The present height of the chain of --chain-id, from a block explorer, if the estimate from"
-                    + " the sources is wrong. --rpc alone reads it from a node.")
+            description = "Set the chain's current height if the estimate from the sources is wrong. Look up the"
+                    + " height in a block explorer, or use --rpc instead to read it from a node.")
     private Long chainHeight;
 
     @Option(
             names = "--old-member",
             paramLabel = "NAME=HOST[:RAFT[,PEER]]",
-            description = "A member of the lost cluster that the sources do not name; needed if only bundles are left.")
+            description = "Specify a member of the lost cluster that is not listed in the sources. Required if all"
+                    + " sources are bundles.")
     private List<String> oldMembers = List.of();
 
     @Option(
             names = "--fenced",
             paramLabel = "NAME=TEXT",
-            description = "How this old member was destroyed or fenced, for the record. The command asks on the"
-                    + " terminal for every member not named here.")
+            description = "Record how this old member was destroyed or fenced. The command prompts for each member that you omit.")
     private List<String> fenced = List.of();
 
     @Option(
             names = "--chain-waits",
             description =
-                    "State that the chain of --chain-id is halted and waits for this validator, and that the key has"
-                            + " signed nothing there that neither the sources nor the node of --rpc show. Its keys then get no"
-                            + " margin. Needs --rpc.")
+                    "Confirm that the chain is halted and waiting for this validator, and add no margin"
+                            + " for its keys. You also confirm that the key has signed nothing beyond the votes in"
+                            + " the sources and on the RPC node. Requires --rpc and --chain-id.")
     private boolean chainWaits;
 
     @Mixin
@@ -162,12 +164,12 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     public Integer call() {
         require(
                 margin >= 1 && margin <= Floors.MAX_MARGIN,
-                "--margin is 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
+                "--margin must be from 1 to " + Floors.MAX_MARGIN + " heights, not " + margin);
         List<OldMember> named = namedMembers();
         watch.check(this);
-        require(!watch.watches() || !chainWaits, "a halted chain makes no blocks for --watch-blocks");
+        require(!watch.watches() || !chainWaits, "--watch-blocks cannot be combined with --chain-waits, because a halted chain produces no blocks");
         require(!chainWaits || !watch.addresses().isEmpty(), "--chain-waits needs --rpc");
-        require(chainHeight == null || chainHeight >= 1, "--chain-height is 1 or more, not " + chainHeight);
+        require(chainHeight == null || chainHeight >= 1, "--chain-height must be at least 1, not " + chainHeight);
         ClusterPlan plan = plan();
         String chainId = plan.chainId();
         require(
@@ -181,7 +183,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         defined.chains().stream().filter(ChainDefinition::removed).forEach(chain -> sealed.add(chain.id()));
         Floors withMargin = Floors.of(sources, margin).sealing(sealed);
         if (chainId == null) {
-            require(!defined.chains().isEmpty(), "the sources define no chain, so give --chain-id and --validator");
+            require(!defined.chains().isEmpty(), "the sources define no chain; add --chain-id and --validator");
         } else {
             requireChain(withMargin, chainId);
         }
@@ -202,7 +204,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             signing.forEach(key -> watch.watch(chainId, key.key().publicKey()));
         }
         signing.forEach(
-                key -> watch.requireAbove(key.key(), key.floor(), "give a --margin that reaches the chain's height"));
+                key -> watch.requireAbove(key.key(), key.floor(), "set a --margin that reaches the chain's height"));
 
         RecoveryRecord record = RecoveryRecord.of(
                 plan.clusterId(),
@@ -260,8 +262,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
      * @throws CommandException if a source is unusable, or damaged while damage is not accepted
      */
     private List<RecoverySource> sources() {
-        require(!directories.isEmpty() || !bundles.isEmpty(), "give --from or --bundle, each source that is left");
-        require(bundles.isEmpty() || authority != null, "--bundle and --bundle-ca go together");
+        require(!directories.isEmpty() || !bundles.isEmpty(), "specify every remaining source with --from or --bundle");
+        require(bundles.isEmpty() || authority != null, "--bundle requires --bundle-ca");
         List<RecoverySource> sources = new ArrayList<>();
         List<Failure> failures = new ArrayList<>();
         readEach(directories, RecoverySource::ofDirectory, sources, failures);
@@ -281,7 +283,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         if (directories.isEmpty() && sealedSince.isEmpty() && failures.isEmpty()) {
             failures.add(Failure.of(
                     MessageCode.RECOVERY_SEALS_UNKNOWN,
-                    "the sources are only bundles: "
+                    "all sources are bundles: "
                             + sources.stream()
                                     .map(source -> source.path() + ", " + source.upTo())
                                     .collect(Collectors.joining("; "))));
@@ -316,11 +318,11 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             return SalvagedDefinitions.NONE;
         }
         String next =
-                "Give --old-ca with the CA certificate of the lost cluster, from your own records. To recover only the"
-                        + " marks, add --without-definitions.";
+                "Pass your own copy of the lost cluster's CA certificate with --old-ca. To recover only"
+                        + " the marks, add --without-definitions.";
         if (authority == null) {
             throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "the sources define chains, which have to be verified", next);
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "the sources contain chain definitions, which must be verified", next);
         }
         SalvagedDefinitions found = SalvagedDefinitions.of(
                 offered, sources.get(0).clusterId(), RecoverySource.newestMembers(sources), authorities());
@@ -335,7 +337,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         found.refused().forEach(why -> say("warning: " + why));
         if (found.chains().isEmpty() && !found.refused().isEmpty()) {
             throw new CommandException(
-                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "no definition of a chain is verified by " + authority, next);
+                    MessageCode.RECOVERY_SOURCE_UNUSABLE, "no chain definition could be verified with " + authority, next);
         }
         return found;
     }
@@ -357,8 +359,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         if (!known.contains(chainId)) {
             throw new CommandException(
                     MessageCode.RECOVERY_NOTHING_FOUND,
-                    "no source knows a key on chain " + chainId + " of --chain-id",
-                    "the sources know chains " + String.join(", ", known));
+                    "no source contains a key for chain " + chainId,
+                    "Check --chain-id. The sources contain these chains: " + String.join(", ", known));
         }
     }
 
@@ -369,10 +371,10 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             HaltedChain halted = chain.haltedUpTo(Long.MAX_VALUE)
                     .orElseThrow(() -> new CommandException(
                             MessageCode.CHAIN_NOT_WAITING,
-                            "--rpc does not show that chain " + chainId + " is halted, or its votes cannot be read",
-                            "If the chain makes blocks, leave out --chain-waits. If it is halted, give the address of"
-                                    + " another node: the validator's own node does not report its votes while it waits"
-                                    + " for its signer."));
+                            "the RPC node does not show chain " + chainId + " as halted, or its votes cannot be read",
+                            "If the chain is producing blocks, omit --chain-waits. If it is halted, pass"
+                                    + " a different node to --rpc. The validator's own node does not report votes"
+                                    + " while it waits for its signer."));
             say("RPC shows chain " + chainId + " halted at height " + halted.waitsAt() + ".");
             return floors.waiting(
                     chainId, halted.waitsAt(), key -> halted.votes().votesOf(address(key)));
@@ -384,7 +386,8 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .forEach(key -> chain.warnIfHaltedBelow(
                         key.floor(),
                         Optional.of(address(key.key())),
-                        "In that case remove what this command writes, and run it again with --chain-waits."));
+                        "In that case, delete the files that this command creates, and run it again with"
+                                + " --chain-waits."));
         return floors;
     }
 
@@ -402,9 +405,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
     private List<OldMember> withEarlier(List<OldMember> named, String lost) {
         List<OldMember> all = new ArrayList<>(named);
         for (EarlierRecovery earlier : EarlierRecovery.findNextTo(directory(), lost)) {
-            err().println("warning: " + earlier.record() + " made cluster " + earlier.clusterId()
-                    + " from the same lost one. If it was ever started, do not go on: it has the key. Its"
-                    + " members count as old ones.");
+            err().println("warning: according to " + earlier.record() + ", cluster " + earlier.clusterId()
+                    + " was already recovered from the same lost cluster. Do not continue if that cluster was ever"
+                    + " started, because it holds the key. Its members count as old members.");
             all.addAll(earlier.members());
         }
         return all;
@@ -422,7 +425,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             int equals = text.indexOf('=');
             require(
                     equals >= 1 && given.put(text.substring(0, equals), text.substring(equals + 1)) == null,
-                    "--fenced is NAME=TEXT, once for a member, not \"" + text + "\"");
+                    "--fenced must be NAME=TEXT, once for each member, not \"" + text + "\"");
         }
         Map<OldMember, String> fates = new LinkedHashMap<>();
         List<Failure> missing = new ArrayList<>();
@@ -442,9 +445,10 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 String argument = only ? member.shortName() : member.name();
                 missing.add(Failure.of(
                         MessageCode.RECOVERY_NOT_FENCED,
-                        "old member " + member.name() + " is not accounted for in " + MIN_CHARACTERS + "-"
-                                + MAX_CHARACTERS + " characters of one line",
-                        "destroy or fence it, then give --fenced \"" + argument + "=what was done\""));
+                        "old member " + member.name()
+                                + " is not accounted for; describe how it was fenced in one line of "
+                                + MIN_CHARACTERS + "-" + MAX_CHARACTERS + " characters",
+                        "Destroy or fence the member, then add --fenced \"" + argument + "=what was done\""));
             } else {
                 fates.put(member, fate.strip());
             }
@@ -452,7 +456,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         require(
                 given.isEmpty(),
                 "--fenced names " + String.join(", ", given.keySet())
-                        + ", which is not a member of the lost cluster: "
+                        + ", which is not a member of the lost cluster; the members are: "
                         + old.stream().map(OldMember::name).collect(Collectors.joining(", ")));
         if (!missing.isEmpty()) {
             throw new CommandException(missing);
@@ -483,7 +487,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN,
                     "writing " + file + " failed: " + Text.reason(e)
-                            + "; the homes beside it cannot be used without it",
+                            + "; the new home directories cannot be used without this file",
                     e);
         }
     }
@@ -507,15 +511,15 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     && key.chainId().equals(homes.plan().chainId());
             out.println("floor    chain " + key.chainId() + ", key " + key.publicKey() + ": nothing at or below "
                     + (key.floorWithin() == null ? "height " + key.floorHeight() : key.floorWithin())
-                    + " (" + key.highest() + " in " + key.highestFrom() + ", and "
-                    + (waits ? "the chain waits)" : record.margin() + " more)")
+                    + " (" + key.highest() + " in " + key.highestFrom() + ", "
+                    + (waits ? "no margin because the chain is halted)" : record.margin() + " heights of margin)")
                     + (key.sealed() ? "; SEALED, and stays sealed" : "")
                     + (key.withoutStateFile() == null ? "" : "; only RPC can confirm this floor")
                     + (key.pausedBefore() ? "; it was paused: find out why before you resume it" : ""));
         }
         for (RecoveryRecord.LostMark mark : record.unnamedMarks()) {
-            out.println("LOST     a key that no source names had the high-water mark " + mark.mark()
-                    + "; it is not recovered (name " + mark.name() + ")");
+            out.println("LOST     an unidentified key with the high-water mark " + mark.mark()
+                    + " is not recovered (name " + mark.name() + ")");
         }
         printDefinitions(record, relays, out);
         String chainId = homes.plan().chainId();
@@ -527,10 +531,9 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                 .distinct()
                 .collect(Collectors.joining(", "));
         if (!others.isEmpty()) {
-            out.println((chainId == null ? "The homes have no chain" : "The homes are configured for chain " + chainId)
-                    + ". Before you start them, add [[chain]], [[validator]] and the table under [providers] of "
-                    + others
-                    + " to each raftkms.toml.");
+            out.println((chainId == null ? "The home directories have no chain configured" : "The home directories are configured for chain " + chainId)
+                    + ". Before you start the members, add the [[chain]], [[validator]] and [providers] tables for "
+                            + others + " to each raftkms.toml.");
         }
         out.println();
         homes.printHomes(out);
@@ -539,7 +542,7 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
         out.println("  1. " + RecoveryRecord.WARNING);
         out.println("  2. Start the new members: raftkms start -c HOME/raftkms.toml");
         out.println("  3. On the leader: raftkms state recover -c HOME/raftkms.toml " + Text.shellWord(file));
-        out.println("  4. raftkms cluster status -c HOME/raftkms.toml says that the keys are paused.");
+        out.println("  4. Check that the keys are paused: raftkms cluster status -c HOME/raftkms.toml");
         out.println("  5. Point the validator node at the new members"
                 + (chainWaits ? "." : ", and wait until the chain is above the floor."));
         out.println("  6. raftkms resume -c HOME/raftkms.toml --chain-id "
@@ -565,19 +568,20 @@ public final class ClusterRecoverCommand extends NewClusterCommand {
                     + (chain.threshold() == null
                             ? ""
                             : " (threshold " + chain.threshold() + ", unless it was reshared since)")
-                    + "; dials " + String.join(", ", ChainChanges.nodes(chain))
-                    + (chain.rpc().isEmpty() ? "" : "; reads " + String.join(", ", chain.rpc()))
+                    + "; connects to " + String.join(", ", ChainChanges.nodes(chain))
+                    + (chain.rpc().isEmpty() ? "" : "; uses RPC " + String.join(", ", chain.rpc()))
                     + (chain.rpcCa() == null ? "" : "; has an rpc_ca")
                     + (hasFloor
                             ? ""
-                            : "; it was only prepared. If it was taken over after the sources were made, its old"
-                                    + " state file is outdated"));
+                            : "; the chain was only prepared. If it was taken over after the sources were"
+                                    + " written, the old signer's state file is outdated"));
             if (chain.next() != null) {
-                out.println("chain    " + chain.id() + ": a rotation is pending, and also needs the key "
-                        + chain.next().publicKey() + "; push it after step 3 with --key of: raftkms chain rotate "
+                out.println("chain    " + chain.id() + ": a pending rotation also needs the key "
+                        + chain.next().publicKey()
+                        + "; after step 3, push that key by adding --key to: raftkms chain rotate "
                         + chain.id());
             }
         }
-        relays.forEach(name -> out.println("relay    " + name + ": has to be admitted again"));
+        relays.forEach(name -> out.println("relay    " + name + ": must be admitted again"));
     }
 }

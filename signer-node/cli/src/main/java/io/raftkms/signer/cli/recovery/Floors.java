@@ -52,7 +52,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
      */
     public static Floors of(List<RecoverySource> sources, long margin) {
         if (margin < 1 || margin > MAX_MARGIN) {
-            throw new IllegalArgumentException("a margin is 1 to " + MAX_MARGIN + " heights, not " + margin);
+            throw new IllegalArgumentException("the margin must be from 1 to " + MAX_MARGIN + " heights, not " + margin);
         }
         requireOneCluster(sources);
         Map<KeyId, Highest> highest = new TreeMap<>();
@@ -66,7 +66,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         if (highest.isEmpty()) {
             throw new CommandException(
                     MessageCode.RECOVERY_NOTHING_FOUND,
-                    "no source knows a key; " + unnamed.size() + " records of watermarks name none");
+                    "no source contains a key; " + unnamed.size()
+                            + " watermark records could not be matched to a key");
         }
         return new Floors(
                 highest.values().stream().map(one -> recovered(one, margin)).toList(), unnamed);
@@ -105,8 +106,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             if (key.highest().nextHeight() > waitsAt) {
                 throw new CommandException(
                         MessageCode.CHAIN_NOT_WAITING,
-                        "chain " + chainId + " cannot wait for this key at height " + waitsAt + ": " + key.highestFrom()
-                                + " has the mark " + key.highest().asMark());
+                        "chain " + chainId + " cannot be waiting for this key at height " + waitsAt + ", because "
+                                + key.highestFrom() + " already has the mark " + key.highest().asMark());
             }
             List<HeightRoundStep> known = new ArrayList<>(seen.apply(key.key()));
             known.addAll(List.of(key.highest(), HeightRoundStep.endOf(waitsAt - 1)));
@@ -140,7 +141,7 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
                         : "chain " + chain + " is probably at height " + height + " by now: " + estimate.orElseThrow();
                 low.add(Failure.of(
                         MessageCode.RECOVERY_MARGIN_SMALL,
-                        why + "; with this margin, the key would sign from height " + (key.floorHeight() + 1) + " on",
+                        why + "; with this margin, the key would start signing at height " + (key.floorHeight() + 1),
                         "--margin " + (height - key.highest().height()) + " or more reaches that height. "
                                 + MessageCode.RECOVERY_MARGIN_SMALL.toDo()));
             }
@@ -156,8 +157,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
             if (!source.clusterId().equals(first.clusterId())) {
                 throw new CommandException(
                         MessageCode.RECOVERY_SOURCE_FOREIGN,
-                        source.path() + " is of cluster " + source.clusterId() + ", while " + first.path()
-                                + " is of cluster " + first.clusterId());
+                        source.path() + " belongs to cluster " + source.clusterId() + ", but " + first.path()
+                                + " belongs to cluster " + first.clusterId());
             }
         }
     }
@@ -214,8 +215,8 @@ public record Floors(List<RecoveredKey> keys, List<RecoverySource.UnnamedMark> u
         if (at.height() > Long.MAX_VALUE - margin) {
             throw new CommandException(
                     MessageCode.RECOVERY_FLOOR_OVERFLOW,
-                    "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in " + highest.from()
-                            + ": " + margin + " heights above that exceed the maximum height");
+                    "the key of chain " + key.key().chainId() + " is at height " + at.height() + " in "
+                            + highest.from() + "; adding " + margin + " heights would exceed the maximum height");
         }
         return new RecoveredKey(
                 key.key(), at, highest.from(), HeightRoundStep.endOf(at.height() + margin), key.sealed(), key.paused());

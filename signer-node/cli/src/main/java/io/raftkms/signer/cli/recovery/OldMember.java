@@ -97,7 +97,7 @@ public record OldMember(String name, List<PeerAddress> addresses) {
                     connect(address, limit);
                     answering.add(Failure.of(
                             MessageCode.RECOVERY_MEMBER_ANSWERS,
-                            "old member " + member.name() + " answers on " + address));
+                            "old member " + member.name() + " is still reachable at " + address));
                 } catch (IOException e) {
                     each.add(address + ": " + e.getMessage());
                 }

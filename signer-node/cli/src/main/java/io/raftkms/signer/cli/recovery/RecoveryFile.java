@@ -28,7 +28,7 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
      */
     public static RecoveryRecord decode(byte[] bytes) {
         if (bytes.length > MAX_BYTES) {
-            throw new IllegalArgumentException("it is longer than any recovery file");
+            throw new IllegalArgumentException("it is too large to be a recovery file");
         }
         RecoveryFile file;
         try {
@@ -40,7 +40,7 @@ public record RecoveryFile(int raftkmsRecovery, String sha256, RecoveryRecord re
             throw new IllegalArgumentException("it is not a recovery file of format " + FORM);
         }
         if (!hash(file.recovery()).equals(file.sha256())) {
-            throw new IllegalArgumentException("its content does not fit its hash: it was changed");
+            throw new IllegalArgumentException("its content does not match its hash, so it was modified");
         }
         return file.recovery();
     }

@@ -29,7 +29,11 @@ public record RecoveryRecord(
         List<LostMark> unnamedMarks,
         @JsonInclude(JsonInclude.Include.NON_NULL) List<ChainDefinition> chains) {
     /** This warning appears wherever a recovery is shown. */
-    public static final String WARNING =
+    public static final String WARNING = "Destroy or permanently isolate (fence) every old member. An old member that"
+            + " comes back can double-sign and get the validator slashed. raftkms cannot prevent this.";
+
+    /** The same warning as it is written to recovery.json, where the hash covers it. */
+    private static final String STORED_WARNING =
             "No check of this program replaces fencing: an old member that comes back signs by"
                     + " what it knew, and the validator is slashed. Only the destruction or lasting isolation of every old member"
                     + " prevents that.";
@@ -116,7 +120,7 @@ public record RecoveryRecord(
             Floors floors,
             List<ChainDefinition> chains) {
         return new RecoveryRecord(
-                WARNING,
+                STORED_WARNING,
                 sources.get(0).clusterId(),
                 newClusterId,
                 at,

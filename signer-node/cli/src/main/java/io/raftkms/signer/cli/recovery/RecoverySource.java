@@ -174,12 +174,12 @@ public record RecoverySource(
                             data,
                             state.identity()
                                     .damage()
-                                    .orElse("it contains no files of a member: a data directory has an identity.json"),
+                                    .orElse("it is not a member's data directory, because it contains no identity.json"),
                             null));
             if (state.holder().isPresent()) {
                 throw new CommandException(
                         MessageCode.RECOVERY_MEMBER_ANSWERS,
-                        "process " + state.holder().get() + " runs on " + state.directory());
+                        "process " + state.holder().get() + " is still using " + state.directory());
             }
             return read(state, owner);
         } catch (IOException e) {
