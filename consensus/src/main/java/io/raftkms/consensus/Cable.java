@@ -1,12 +1,12 @@
 package io.raftkms.consensus;
 
 /**
- * What a {@link Silence} does to one connection. During a silence the connection loses all bytes in both directions, and
- * neither connects nor closes, so the other side has to wait for its own deadline. A connection that has lost a byte
- * carries none again, and is closed when the silence ends.
+ * What a {@link Silence} does to one connection. During a silence the connection loses all bytes in both directions,
+ * and neither connects nor closes, so the other side has to wait for its own deadline. A connection that has lost a
+ * byte carries none again, and is closed when the silence ends.
  *
- * <p>This class knows no Netty, because Ratis brings its own copy: a handler for each copy asks it. Only the connection's
- * thread may call it.
+ * <p>This class knows no Netty, because Ratis brings its own copy: a handler for each copy asks it. Only the
+ * connection's thread may call it.
  */
 public final class Cable {
     private final Silence silence;
@@ -28,7 +28,9 @@ public final class Cable {
         return broken;
     }
 
-    /** Connects or closes as soon as the other side may notice it. Any thread may run the step, and it must not block. */
+    /**
+     * Connects or closes as soon as the other side may notice it. Any thread may run the step, and it must not block.
+     */
     public void whenPlugged(Runnable step) {
         silence.afterwards(step);
     }

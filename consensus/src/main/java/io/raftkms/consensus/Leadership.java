@@ -17,7 +17,7 @@ public record Leadership(RaftRole role, Optional<MemberId> leader, long term, bo
         String where = " in term " + term;
         return switch (role) {
             case STARTING -> "Raft is starting" + where;
-            case CANDIDATE -> "no leader, this member stands for election" + where;
+            case CANDIDATE -> "no leader, this member is a candidate" + where;
             case LEADER -> "leads" + where + (ready ? "" : ", not ready yet");
             case FOLLOWER, LISTENER ->
                 leader.map(one -> "follows " + one.name() + where).orElse("no leader" + where);

@@ -21,10 +21,11 @@ public record MemberId(String name, String nonce) {
 
     public MemberId {
         if (name.isEmpty() || name.length() > 32 || !hasOnly(NAME_CHARACTERS, name)) {
-            throw new IllegalArgumentException("member name is 1-32 of a-z, 0-9 and hyphen, not " + name);
+            throw new IllegalArgumentException(
+                    "member name must be 1-32 characters (a-z, 0-9 and hyphen), not " + name);
         }
         if (nonce.length() != 16 || !hasOnly(HEX_DIGITS, nonce)) {
-            throw new IllegalArgumentException("member nonce is 16 lower-case hex digits, not " + nonce);
+            throw new IllegalArgumentException("member nonce must be 16 lowercase hex digits, not " + nonce);
         }
     }
 
@@ -57,7 +58,7 @@ public record MemberId(String name, String nonce) {
     public static MemberId parse(String text) {
         int hash = Objects.requireNonNull(text).indexOf('#');
         if (hash < 0) {
-            throw new IllegalArgumentException("member id is name#nonce, not " + text);
+            throw new IllegalArgumentException("member id must have the form name#nonce, not " + text);
         }
         return new MemberId(text.substring(0, hash), text.substring(hash + 1));
     }

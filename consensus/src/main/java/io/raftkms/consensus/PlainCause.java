@@ -99,7 +99,7 @@ public final class PlainCause {
             return "permission denied";
         }
         if (file instanceof FileAlreadyExistsException) {
-            return "it exists already";
+            return "it already exists";
         }
         if (file instanceof NotDirectoryException) {
             return "not a directory";
@@ -143,7 +143,7 @@ public final class PlainCause {
             return failure.getCause() instanceof UnresolvedAddressException ? "unknown host" : "cannot connect";
         }
         if (failure instanceof EOFException) {
-            return "the data ends too early";
+            return "unexpected end of data";
         }
         if (failure instanceof CharacterCodingException) {
             return "the text is not valid UTF-8";

@@ -22,7 +22,7 @@ public final class Silence {
      */
     public synchronized void begin(Duration length) {
         if (length.compareTo(LONGEST) > 0) {
-            throw new IllegalArgumentException("a silence lasts at most " + LONGEST + ", not " + length);
+            throw new IllegalArgumentException("a silence can last at most " + LONGEST + ", not " + length);
         }
         if (!closed && !isOn()) {
             over = new CompletableFuture<Void>().completeOnTimeout(null, length.toNanos(), TimeUnit.NANOSECONDS);

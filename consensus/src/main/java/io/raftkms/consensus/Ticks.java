@@ -7,9 +7,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets periodic tasks share their wake-ups. Waking a thread and filling the processor's caches costs more than most checks
- * do. So each task runs at the multiples of its period, counted from one instant for the whole process: tasks with periods
- * of 100 ms, 500 ms and 1 s wake their thread ten times a second in total.
+ * Lets periodic tasks share their wake-ups. Waking a thread and filling the processor's caches costs more than most
+ * checks do. So each task runs at the multiples of its period, counted from one instant for the whole process: tasks
+ * with periods of 100 ms, 500 ms and 1 s wake their thread ten times a second in total.
  *
  * <p>The pause between two runs is at most the period, and at least half of it. Missed runs are skipped.
  */

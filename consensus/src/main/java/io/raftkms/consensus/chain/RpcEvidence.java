@@ -16,8 +16,8 @@ import java.util.Objects;
  *   <li>The time in its header is after {@code began}. This is enough if the leader's clock is not behind.
  * </ul>
  *
- * Both are required, so one of the two assumptions may fail. The block is committed, so the chain never waits for a vote
- * at its height.
+ * Both are required, so one of the two assumptions may fail. The block is committed, so the chain never waits for a
+ * vote at its height.
  *
  * @param began when the leader first saw the unconfirmed mark with the key not paused, by its own clock
  * @param firstHeight the newest block that the leader first read after that

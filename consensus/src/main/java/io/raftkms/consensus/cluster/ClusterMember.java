@@ -67,16 +67,16 @@ public interface ClusterMember extends AutoCloseable {
     LedgerState ledger();
 
     /**
-     * What {@link #ledger} becomes if all entries in this member's log are committed. They may not be on disk yet, and another
-     * leader may overwrite them, so this never justifies a signature.
+     * What {@link #ledger} becomes if all entries in this member's log are committed. They may not be on disk yet, and
+     * another leader may overwrite them, so this never justifies a signature.
      */
     default LedgerState expectedLedger() {
         return ledger();
     }
 
     /**
-     * Completes when this member, as a follower, receives the next command. Raft holds locks then: continue on another thread,
-     * where {@link #expectedLedger} has the command.
+     * Completes when this member, as a follower, receives the next command. Raft holds locks then: continue on another
+     * thread, where {@link #expectedLedger} has the command.
      */
     default CompletableFuture<Void> nextAppend() {
         return new CompletableFuture<>();
@@ -104,17 +104,19 @@ public interface ClusterMember extends AutoCloseable {
     }
 
     /**
-     * Sees to it that a follower soon learns that the log is committed up to this index; otherwise it learns that with the
-     * next entry or heartbeat. Does nothing unless this member leads.
+     * Sees to it that a follower soon learns that the log is committed up to this index; otherwise it learns that with
+     * the next entry or heartbeat. Does nothing unless this member leads.
      *
-     * @return a term, if the follower has the entry: the caller then has it call {@link #learnCommit}. Empty if Raft tells
-     *     the follower itself, as soon as it has the entry
+     * @return a term, if the follower has the entry: the caller then has it call {@link #learnCommit}. Empty if Raft
+     *     tells the follower itself, as soon as it has the entry
      */
     default OptionalLong announceCommit(MemberId follower, long index) {
         return OptionalLong.empty();
     }
 
-    /** Takes what {@link #announceCommit} has returned on another member. Ignores it unless that one leads in this term. */
+    /**
+     * Takes what {@link #announceCommit} has returned on another member. Ignores it unless that one leads in this term.
+     */
     default void learnCommit(MemberId leader, long term, long index) {}
 
     /**
@@ -136,14 +138,14 @@ public interface ClusterMember extends AutoCloseable {
     }
 
     /**
-     * Runs this before each planned end of this member's leadership, and before each lowering of a mark, since open guesses
-     * would outlive both. They begin when the result is complete.
+     * Runs this before each planned end of this member's leadership, and before each lowering of a mark, since open
+     * guesses would outlive both. They begin when the result is complete.
      */
     default void beforeHandover(Supplier<CompletableFuture<Void>> preparation) {}
 
     /**
-     * Hands leadership over while this member continues to serve. Only on the leader. If another handover is in progress,
-     * this one waits for its end.
+     * Hands leadership over while this member continues to serve. Only on the leader. If another handover is in
+     * progress, this one waits for its end.
      *
      * @param to the successor, or empty for the most up-to-date follower
      * @return the new leader; fails with a {@link TransferException} that states the reason
@@ -201,8 +203,8 @@ public interface ClusterMember extends AutoCloseable {
     default void onFsync(LongConsumer listener) {}
 
     /**
-     * How long the log has been waiting for the disk: for the present fsync or, if this member led when it began, for any
-     * write. Zero if it does not wait. Never blocks.
+     * How long the log has been waiting for the disk: for the present fsync or, if this member led when it began, for
+     * any write. Zero if it does not wait. Never blocks.
      */
     default Duration fsyncUnderWay() {
         return Duration.ZERO;

@@ -135,7 +135,8 @@ final class GroupChanges {
         if (!current.ids().equals(from.ids()) || !current.voters().equals(from.voters())) {
             return failed(
                     CONFLICT,
-                    "the membership has changed meanwhile: the current one is from log entry " + current.index());
+                    "the membership has changed in the meantime; the current membership is from log "
+                            + "entry " + current.index());
         }
         return change instanceof GroupChange.Add add
                 ? added(add, current)
@@ -145,7 +146,8 @@ final class GroupChanges {
     private CompletableFuture<List<MemberSettings.Member>> added(GroupChange.Add add, GroupConfiguration current) {
         MemberSettings.Member joiner = add.member();
         if (joiner.listener() && joiner.id().isWitness()) {
-            return failed(NO_SUCH_CHANGE, joiner.id() + " is a witness, which votes: it cannot be a listener");
+            return failed(NO_SUCH_CHANGE, joiner.id()
+                    + " is a witness, so it must be a voter and cannot be a listener");
         }
         Optional<MemberSettings.Member> there = current.find(joiner.id());
         if (there.isPresent()) {
@@ -153,7 +155,7 @@ final class GroupChanges {
                     ? CompletableFuture.completedFuture(current.members())
                     : failed(
                             NO_SUCH_CHANGE,
-                            joiner.id() + " is already a member, as " + (joiner.listener() ? "voter" : "listener"));
+                            joiner.id() + " is already a member, as a " + (joiner.listener() ? "voter" : "listener"));
         }
         Optional<String> taken = taken(joiner, current);
         if (taken.isPresent()) {
@@ -163,7 +165,8 @@ final class GroupChanges {
         if (!joiner.listener() && voters.size() < FEWEST_VOTERS - 1) {
             return failed(
                     TOO_FEW,
-                    "a cluster of one cannot add a single member: with two, the loss of either would stop signing");
+                    "cannot add just one voter to a single-member cluster: with two voters, losing "
+                            + "either of them would stop signing");
         }
         Set<MemberId> upToDate = upToDate();
         if (!joiner.listener()) {
@@ -224,12 +227,12 @@ final class GroupChanges {
             return failed(NO_SUCH_CHANGE, leaving + " is not a member");
         }
         if (leaving.equals(self)) {
-            return failed(LEADS, leaving + " leads");
+            return failed(LEADS, leaving + " is the leader");
         }
         Set<MemberId> voters = new HashSet<>(current.voters());
         voters.remove(leaving);
         if (voters.stream().allMatch(MemberId::isWitness)) {
-            return failed(TOO_FEW, "without " + leaving + " all voters would be witnesses, and nobody could sign");
+            return failed(TOO_FEW, "without " + leaving + ", all voters would be witnesses and no member could sign");
         }
         Set<MemberId> upToDate = upToDate();
         if (!there.get().listener() && !isMajority(upToDate, voters)) {
@@ -238,7 +241,7 @@ final class GroupChanges {
         if (!there.get().listener() && current.voters().size() <= FEWEST_VOTERS) {
             return failed(
                     TOO_FEW,
-                    "without " + leaving + " the cluster would have "
+                    "without " + leaving + ", the cluster would have "
                             + (current.voters().size() - 1) + " voters; it needs at least " + FEWEST_VOTERS);
         }
         return CompletableFuture.completedFuture(current.members().stream()
@@ -275,7 +278,8 @@ final class GroupChanges {
                 .sorted()
                 .toList();
         return "the cluster would have " + voters.size() + " voters, and too few of them are up to date: "
-                + String.join(", ", missing) + (missing.size() == 1 ? " is not" : " are not");
+                + String.join(", ", missing) + (missing.size() == 1 ? " is behind or unreachable"
+                : " are behind or unreachable");
     }
 
     private CompletableFuture<RaftClientReply> commit(GroupConfiguration from, List<MemberSettings.Member> to) {

@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
 final class InProcessSubmission {
     private static final Logger LOG = LoggerFactory.getLogger(InProcessSubmission.class);
     private static final Submission.NoOutcome BEHIND = new Submission.NoOutcome(
-            "this member has not yet replayed what it had applied before its restart", Optional.empty(), true);
+            "this member is still replaying its log after a restart", Optional.empty(), true);
 
     private final RaftClientAsynchronousProtocol entrance;
     private final LedgerStateMachine stateMachine;
@@ -110,7 +110,7 @@ final class InProcessSubmission {
         // Only a key of a newer type leads here, and no ledger of an older version has one enrolled.
         if (now < command.firstVersion()) {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
-                    "the key is not enrolled: raftkms cluster status names the command that enrols it",
+                    "the key is not enrolled; run raftkms cluster status to see how to enroll it",
                     Optional.empty(),
                     true));
         }
@@ -153,7 +153,8 @@ final class InProcessSubmission {
                 .handle((done, failure) -> failure == null && done.isSuccess()
                         ? Optional.empty()
                         : Optional.of(
-                                "the ledger here may be old: " + (failure == null ? done.getException() : failure)));
+                                "this member's ledger may be out of date: " + (failure == null ? done.getException()
+                                        : failure)));
         // With a lease, Ratis answers at once. A later answer comes on a thread that may hold its locks.
         return doubt.isDone() ? doubt : doubt.thenApplyAsync(Function.identity(), this::complete);
     }

@@ -92,10 +92,10 @@ final class LeadershipTransfer {
             return failed(to.get() + " is not a voter of this cluster");
         }
         if (to.filter(MemberId::isWitness).isPresent()) {
-            return failed(to.get().name() + " is a witness: it has no key, so nothing would be signed");
+            return failed(to.get().name() + " is a witness: it holds no keys and cannot sign");
         }
         if (to.equals(Optional.of(self))) {
-            return failed(self + " is this member: leadership cannot be transferred to itself");
+            return failed(self + " is this member; it cannot transfer leadership to itself");
         }
         boolean led = leads();
         return inTurn(() -> {
@@ -117,7 +117,10 @@ final class LeadershipTransfer {
                 : preparation.get().thenCompose(ready -> becomeFollower(timeout)));
     }
 
-    /** Without a named successor Ratis only turns the leader into a follower; an election starts after the normal timeout. */
+    /**
+     * Without a named successor Ratis only turns the leader into a follower; an election starts after the normal
+     * timeout.
+     */
     private CompletableFuture<Void> becomeFollower(Duration timeout) {
         steppingDown = true;
         return send(Optional.empty(), timeout.toMillis()).handle((reply, failure) -> {
@@ -156,7 +159,7 @@ final class LeadershipTransfer {
         Leadership leadership = view.leadership(false);
         if (leadership.role() != RaftRole.LEADER) {
             return failed("this member is not the leader; "
-                    + leadership.leader().map(leader -> leader + " is").orElse("no leader is known"));
+                    + leadership.leader().map(leader -> leader + " is the leader").orElse("no leader is known"));
         }
         Optional<MemberId> to = handover.to();
         Map<MemberId, Duration> heard = view.lastHeard();
@@ -165,7 +168,7 @@ final class LeadershipTransfer {
         }
         Optional<MemberId> found = to.or(() -> mostUpToDate(heard, silent));
         if (found.isEmpty()) {
-            return failed("no other voter answers" + (silent.isEmpty() ? "" : " and can be elected"));
+            return failed("no other voter answers" + (silent.isEmpty() ? "" : " and is eligible for election"));
         }
         MemberId target = found.get();
         // Not on gRPC's thread: a leader that steps down waits for it.
@@ -243,7 +246,7 @@ final class LeadershipTransfer {
         if (!failureSoFar(second).equals(failure)) {
             return second;
         }
-        LOG.warn("giving up leadership: Raft takes no commands after the failed handover to {}", target.name());
+        LOG.warn("giving up leadership: Raft accepts no commands after the failed handover to {}", target.name());
         return becomeFollower(attempt).exceptionally(late -> null).thenCompose(follower -> first);
     }
 

@@ -82,7 +82,7 @@ final class LeadershipWatch implements Runnable, AutoCloseable {
             try {
                 listener.accept(current);
             } catch (RuntimeException e) {
-                LOG.error("an observer of leadership failed at: {}", current, e);
+                LOG.error("a leadership observer failed while handling this change: {}", current, e);
             }
         }
     }

@@ -380,7 +380,7 @@ public final class RatisClusterMember implements ClusterMember {
     public CompletableFuture<Optional<String>> ledgerIsCurrent() {
         // A follower would ask the leader, by a call that the Raft port does not take.
         if (raft().isPresent() && !leadership().ready()) {
-            return CompletableFuture.completedFuture(Optional.of("this member does not lead"));
+            return CompletableFuture.completedFuture(Optional.of("this member is not the leader"));
         }
         return raft().map(running -> running.submission.ledgerIsCurrent())
                 .orElseGet(() -> CompletableFuture.completedFuture(Optional.of(NOT_RUNNING.reason())));
@@ -432,8 +432,8 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     /**
-     * As {@link #callStatus}, for a secret: on a connection of its own, whose handshake fails unless the other member shows
-     * the certificate with this fingerprint.
+     * As {@link #callStatus}, for a secret: on a connection of its own, whose handshake fails unless the other member
+     * shows the certificate with this fingerprint.
      */
     public CompletableFuture<byte[]> callStatusOfCertificate(
             MemberSettings.Member to, String fingerprint, byte[] request, Duration deadline) {

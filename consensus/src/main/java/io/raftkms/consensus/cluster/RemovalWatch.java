@@ -48,7 +48,7 @@ final class RemovalWatch implements Runnable {
         } else if (joins && !wasEverMember()) {
             logWaiting();
         } else if (now.settled()) {
-            halt("This member's own log has the change, at entry " + now.index());
+            halt("This member's own log records the removal at entry " + now.index());
         } else if (leaderless()) {
             askOthers(now);
         }
@@ -80,7 +80,7 @@ final class RemovalWatch implements Runnable {
                     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
                     if (cause instanceof PeerCallException refused
                             && refused.groupWithout().orElse(-1) > known.index()) {
-                        halt(other + " has the membership from log entry "
+                        halt(other + " reports the membership from log entry "
                                 + refused.groupWithout().getAsLong() + ", which does not include this member");
                     }
                 });
@@ -97,7 +97,7 @@ final class RemovalWatch implements Runnable {
 
     private void logWaiting() {
         if (joins && waits++ % LOG_EVERY == 0) {
-            LOG.info("waiting to be added to the cluster: run `raftkms cluster add` on a member of it");
+            LOG.info("waiting to be added to the cluster: run `raftkms cluster add` on an existing member");
         }
     }
 }

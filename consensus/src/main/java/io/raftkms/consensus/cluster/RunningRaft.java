@@ -126,7 +126,8 @@ final class RunningRaft {
         try {
             division = server.getDivision(member.layout.groupId());
         } catch (IOException e) {
-            throw new MemberFaultException(MessageCode.RAFT_START_FAILED, "Raft has no group: " + e.getMessage(), e);
+            throw new MemberFaultException(MessageCode.RAFT_START_FAILED, "Cannot find the Raft group: "
+                    + e.getMessage(), e);
         }
         gate.raftStarted(division);
         member.groups.raftStarted(GroupLog.of(division));
@@ -134,8 +135,9 @@ final class RunningRaft {
         view = new DivisionView(division, settings.members(), stateMachine::hasReplayed);
         view.changedAddresses()
                 .forEach(moved -> LOG.info(
-                        "{}. Every member needs the new address in its raftkms.toml. If one cannot reach it, replace it:"
-                                + " raftkms cluster replace",
+                        "new address of member {}. Set this address in raftkms.toml on every member. If"
+                                + " any member cannot reach it, replace the moved member with raftkms cluster "
+                                + "replace",
                         moved));
         acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
         member.hello.acknowledgements(acknowledgements::record);
@@ -395,7 +397,7 @@ final class RunningRaft {
                 LOG.debug("a periodic check ran while Raft was shutting down", e);
             }
         } catch (Error e) {
-            member.failStop.halt(MessageCode.RAFT_WORKER_DEAD, "A periodic check died", e);
+            member.failStop.halt(MessageCode.RAFT_WORKER_DEAD, "A periodic check failed with a fatal error", e);
             throw e;
         }
     }

@@ -104,7 +104,7 @@ public final class HelloAnswers {
                 .orElse(0L);
         return new HelloVerdict.Refuse(
                 HelloReason.RUNS_TWICE,
-                "start " + older + " still answers at the member's address, this is start " + told.startNumber());
+                "start " + older + " still answers at the member's address; this is start " + told.startNumber());
     }
 
     private static boolean isOtherStart(byte[] answer, HelloFacts told) {

@@ -131,7 +131,8 @@ public final class HelloExchange implements AutoCloseable {
             if (accepted || ended || now.equals(others)) {
                 return;
             }
-            LOG.info("the membership has changed while this member was away; the voters are {}", missed.voters());
+            LOG.info("the membership changed while this member was unreachable; the voters are now {}",
+                    missed.voters());
             others = now;
             voters = missed.voters();
         }
@@ -195,7 +196,7 @@ public final class HelloExchange implements AutoCloseable {
         try {
             reply = HelloMessages.reply(bytes);
         } catch (HelloFormatException e) {
-            return missing(other, "its answer is not understood: " + e.getMessage());
+            return missing(other, "cannot read its answer: " + e.getMessage());
         }
         if (reply.verdict() instanceof HelloVerdict.Refuse refusal) {
             answers.remove(other);
@@ -207,13 +208,13 @@ public final class HelloExchange implements AutoCloseable {
         refusedSince.remove(other);
         HelloFacts facts = reply.facts();
         if (!facts.member().equals(other)) {
-            return missing(other, "it says that it is " + facts.member());
+            return missing(other, "it identifies itself as " + facts.member());
         }
         // A member that must not run itself, according to this member's records, cannot vouch for this one. It will be
         // refused when it greets this member.
         if (HelloRule.judge(self.get().clusterId(), peers.current(), MembershipRole.UNKNOWN, facts)
                 instanceof HelloVerdict.Refuse refuse) {
-            return missing(other, "it must not run itself: " + refuse.evidence());
+            return missing(other, "it is not allowed to run: " + refuse.evidence());
         }
         evidence.answered(facts, left);
         refusals.remove(other);
@@ -303,7 +304,7 @@ public final class HelloExchange implements AutoCloseable {
         try {
             timer.schedule(() -> greet(other), pause, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("this member is closing");
+            LOG.debug("this member is shutting down");
         }
     }
 
@@ -322,7 +323,7 @@ public final class HelloExchange implements AutoCloseable {
             } else if (!answers.containsKey(other)) {
                 waiting.put(other.name(), doubts.getOrDefault(other, "no answer yet"));
             } else if (!counts(answers.get(other), peers.current())) {
-                waiting.put(other.name(), "not formed with this member yet");
+                waiting.put(other.name(), "has not formed a cluster with this member yet");
             }
         }
         return Optional.of(waiting.entrySet().stream()
@@ -337,7 +338,7 @@ public final class HelloExchange implements AutoCloseable {
         }
         if (!waiting.get().equals(lastLogged)) {
             lastLogged = waiting.get();
-            LOG.warn("nothing is signed yet: waiting for hello from {}", lastLogged);
+            LOG.warn("not signing yet: waiting for hello from {}", lastLogged);
         }
         timer.schedule(this::logMissing, TOLD_EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -353,17 +354,18 @@ public final class HelloExchange implements AutoCloseable {
      * formation takes two steps.
      *
      * <table>
-     * <caption>Own state and answers</caption>
-     * <tr><th>answers<th>step
-     * <tr><td>a formed member has counted this data directory<td>form with its count
-     * <tr><td>more than half of the other voters accept this member as joining<td>form without a count
-     * <tr><td>this member was created to join<td>wait: it takes no part in the formation
-     * <tr><td>not all others have answered<td>wait
-     * <tr><td>one of them is formed (and did not count this one)<td>wait: it will refuse this member, or the membership will show whether this
-     *     one joins
-     * <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again, ask again
-     * <tr><td>all are unformed and report the same count<td>form with it
-     * <tr><td>all are unformed; some do not report the same count yet<td>wait
+     *   <caption>Own state and answers</caption>
+     *   <tr><th>answers<th>step
+     *   <tr><td>a formed member has counted this data directory<td>form with its count
+     *   <tr><td>more than half of the other voters accept this member as joining<td>form without a count
+     *   <tr><td>this member was created to join<td>wait: it takes no part in the formation
+     *   <tr><td>not all others have answered<td>wait
+     *   <tr><td>one of them is formed (and did not count this one)<td>wait: it will refuse this member, or the
+     *       membership will show whether this one joins
+     *   <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again,
+     *       ask again
+     *   <tr><td>all are unformed and report the same count<td>form with it
+     *   <tr><td>all are unformed; some do not report the same count yet<td>wait
      * </table>
      *
      * "All" excludes members that were created to join. It includes listeners, because they too start with an empty

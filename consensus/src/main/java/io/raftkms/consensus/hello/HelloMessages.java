@@ -63,14 +63,15 @@ public final class HelloMessages {
         try {
             wire = HelloRequest.parseFrom(bounded(bytes));
         } catch (InvalidProtocolBufferException e) {
-            throw new HelloFormatException("it is not a hello", e);
+            throw new HelloFormatException("it is not a hello message", e);
         }
         requireVersion(wire.getVersion());
         HelloCall call = switch (wire.getCallCase()) {
             case WHO -> new HelloCall.WhichStart();
             case GREETING -> new HelloCall.Greeting(facts(wire.getGreeting()));
             case GROUP -> new HelloCall.MissedMembership(group(wire.getGroup()));
-            case CALL_NOT_SET -> throw new HelloFormatException("it has no request that this version of raftkms knows");
+            case CALL_NOT_SET -> throw new HelloFormatException(
+                    "it contains no request that this version of raftkms supports");
         };
         requireSame(bytes, encode(call), wire);
         return call;
@@ -91,7 +92,7 @@ public final class HelloMessages {
                                     one.getListener()))
                             .toList());
         } catch (IllegalArgumentException e) {
-            throw new HelloFormatException("it has an impossible value: " + e.getMessage(), e);
+            throw new HelloFormatException("it contains an invalid value: " + e.getMessage(), e);
         }
     }
 
@@ -130,14 +131,14 @@ public final class HelloMessages {
             case NOT_YET -> new HelloVerdict.NotYet();
             case REFUSE -> refusal(wire.getRefuse());
             case VERDICT_NOT_SET ->
-                throw new HelloFormatException("it has no verdict that this version of raftkms knows");
+                throw new HelloFormatException("it contains no verdict that this version of raftkms supports");
         };
     }
 
     private static HelloVerdict refusal(RefuseRecord wire) throws HelloFormatException {
         String evidence = wire.getEvidence();
         if (!evidence.matches("[ -~]{0," + MAX_EVIDENCE + "}")) {
-            throw new HelloFormatException("its evidence is not a line of text");
+            throw new HelloFormatException("its evidence field is not a short line of printable ASCII");
         }
         try {
             return new HelloVerdict.Refuse(HelloReason.of(wire.getReason()), evidence);
@@ -179,7 +180,7 @@ public final class HelloMessages {
                     forced(wire.getBegun()),
                     forced(wire.getNow()));
         } catch (IllegalArgumentException e) {
-            throw new HelloFormatException("it has an impossible value: " + e.getMessage(), e);
+            throw new HelloFormatException("it contains an invalid value: " + e.getMessage(), e);
         }
     }
 
@@ -202,7 +203,7 @@ public final class HelloMessages {
 
     private static byte[] bounded(byte[] bytes) throws HelloFormatException {
         if (bytes.length > MAX_BYTES) {
-            throw new HelloFormatException("it has " + bytes.length + " bytes, more than " + MAX_BYTES);
+            throw new HelloFormatException("it has " + bytes.length + " bytes, more than the limit of " + MAX_BYTES);
         }
         return bytes;
     }
@@ -210,14 +211,14 @@ public final class HelloMessages {
     private static void requireVersion(int version) throws HelloFormatException {
         if (version != VERSION) {
             throw new HelloFormatException("it has version " + Integer.toUnsignedString(version)
-                    + ", this version of raftkms knows only " + VERSION);
+                    + ", but this version of raftkms supports only " + VERSION);
         }
     }
 
     private static void requireSame(byte[] bytes, byte[] again, Message wire) throws HelloFormatException {
         if (!Arrays.equals(bytes, again)) {
-            throw new HelloFormatException("it has fields that this version of raftkms does not know, in "
-                    + wire.getSerializedSize() + " bytes, or a non-canonical encoding");
+            throw new HelloFormatException("it contains unknown fields or is not canonically encoded ("
+                    + wire.getSerializedSize() + " bytes)");
         }
     }
 
@@ -248,7 +249,8 @@ public final class HelloMessages {
             DurableState now) {
         public HelloFacts {
             if (startNumber < 1 || !PeerRecord.isStartId(startId) || !PeerRecord.isStartId(firstStartId)) {
-                throw new IllegalArgumentException("start number from 1, start ids of 32 hex digits");
+                throw new IllegalArgumentException(
+                        "the start number must be at least 1, and start ids must be 32 hex digits");
             }
             counted = Map.copyOf(counted);
         }
@@ -305,7 +307,7 @@ public final class HelloMessages {
 
         public DurableState {
             if (voteTerm < 0) {
-                throw new IllegalArgumentException("vote term is not negative: " + voteTerm);
+                throw new IllegalArgumentException("the Raft vote term must not be negative: " + voteTerm);
             }
         }
     }

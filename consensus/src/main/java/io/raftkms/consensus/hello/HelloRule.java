@@ -10,37 +10,37 @@ import java.util.Optional;
 
 /**
  * Decides whether another member may run, from the records of this member and the facts that the other one reports: a
- * pure function. The first row that matches decides. Formed means that Raft may run there; counted are the
- * members that took part when the cluster was formed.
+ * pure function. The first row that matches decides. Formed means that Raft may run there; counted are the members that
+ * took part when the cluster was formed.
  *
  * <table>
- * <caption>This member's records against the reported facts</caption>
- * <tr><th>condition<th>verdict
- * <tr><td>the other member names another cluster<td>refuse OTHER_CLUSTER
- * <tr><td>it is not in the membership, although it was once or was not created to join<td>refuse REPLACED
- * <tr><td>this member is not formed itself, so it has no records<td>accept
- * <tr><td>its first start id differs from the one with which it was counted or seen<td>refuse BEGUN_ANEW
- * <tr><td>the same start was already accepted<td>accept (*)
- * <tr><td>a start with the same number but another id was accepted<td>refuse TWIN_START
- * <tr><td>a start with a higher number was accepted<td>refuse NEWER_START
- * <tr><td>it was formed before, but now reports that it is not<td>refuse FORMED_BEFORE
- * <tr><td>it once acknowledged more entries than its log had at this start<td>refuse LOG_OLD
- * <tr><td>it once reported a higher term than its vote file had at this start<td>refuse VOTE_OLD
- * <tr><td>an earlier start was accepted<td>accept unless the earlier start still answers (*)
- * <tr><td>no start of it was seen yet<td>accept (*)
+ *   <caption>This member's records against the reported facts</caption>
+ *   <tr><th>condition<th>verdict
+ *   <tr><td>the other member names another cluster<td>refuse OTHER_CLUSTER
+ *   <tr><td>it is not in the membership, although it was once or was not created to join<td>refuse REPLACED
+ *   <tr><td>this member is not formed itself, so it has no records<td>accept
+ *   <tr><td>its first start id differs from the one with which it was counted or seen<td>refuse BEGUN_ANEW
+ *   <tr><td>the same start was already accepted<td>accept (*)
+ *   <tr><td>a start with the same number but another id was accepted<td>refuse TWIN_START
+ *   <tr><td>a start with a higher number was accepted<td>refuse NEWER_START
+ *   <tr><td>it was formed before, but now reports that it is not<td>refuse FORMED_BEFORE
+ *   <tr><td>it once acknowledged more entries than its log had at this start<td>refuse LOG_OLD
+ *   <tr><td>it once reported a higher term than its vote file had at this start<td>refuse VOTE_OLD
+ *   <tr><td>an earlier start was accepted<td>accept unless the earlier start still answers (*)
+ *   <tr><td>no start of it was seen yet<td>accept (*)
  * </table>
  *
  * <p>(*) If it reports that it is not formed, and this member did not count it:
  *
  * <table>
- * <caption>Unformed members that were not counted</caption>
- * <tr><th>role in the membership<th>verdict
- * <tr><td>listener: an empty log does no harm, it only has to catch up<td>accept, it joins
- * <tr><td>none, never had one, and was created to join: it has to run before it is added<td>accept, it joins
- * <tr><td>voter, and this member has counted others or the other was created to join<td>refuse BEGUN_ANEW: it was already running when it
- *     got its vote
- * <tr><td>voter, and this member joined after the formation: the other may be the last one to form<td>not yet
- * <tr><td>unknown<td>not yet
+ *   <caption>Unformed members that were not counted</caption>
+ *   <tr><th>role in the membership<th>verdict
+ *   <tr><td>listener: an empty log does no harm, it only has to catch up<td>accept, it joins
+ *   <tr><td>none, never had one, and was created to join: it has to run before it is added<td>accept, it joins
+ *   <tr><td>voter, and this member has counted others or the other was created to join<td>refuse BEGUN_ANEW: it was
+ *       already running when it got its vote
+ *   <tr><td>voter, and this member joined after the formation: the other may be the last one to form<td>not yet
+ *   <tr><td>unknown<td>not yet
  * </table>
  */
 public final class HelloRule {
@@ -54,7 +54,7 @@ public final class HelloRule {
      */
     public static HelloVerdict judge(String clusterId, PeersFile own, MembershipRole place, HelloFacts told) {
         if (!told.clusterId().equals(clusterId)) {
-            return refuse(HelloReason.OTHER_CLUSTER, "this is cluster " + clusterId);
+            return refuse(HelloReason.OTHER_CLUSTER, "expected cluster " + clusterId);
         }
         if (place == MembershipRole.ABSENT && (own.hasListed(told.member()) || !told.joins())) {
             return refuse(HelloReason.REPLACED, "the membership does not include " + told.member());
@@ -65,7 +65,8 @@ public final class HelloRule {
         Optional<String> first = own.firstStartOf(told.member());
         if (first.isPresent() && !first.get().equals(told.firstStartId())) {
             return refuse(
-                    HelloReason.BEGUN_ANEW, "its first start was " + first.get() + ", not " + told.firstStartId());
+                    HelloReason.BEGUN_ANEW, "the recorded first start id is " + first.get() + ", not "
+                            + told.firstStartId());
         }
         HelloVerdict verdict =
                 own.known(told.member()).map(known -> judgeStart(known, told)).orElse(HelloVerdict.Accept.PLAIN);
@@ -81,7 +82,8 @@ public final class HelloRule {
                 verdict instanceof HelloVerdict.AcceptUnlessPreviousStartRuns
                         ? new HelloVerdict.AcceptUnlessPreviousStartRuns(true)
                         : new HelloVerdict.Accept(true);
-            case VOTER -> ran ? refuse(HelloReason.BEGUN_ANEW, "it is already a voter") : new HelloVerdict.NotYet();
+            case VOTER -> ran ? refuse(HelloReason.BEGUN_ANEW, "the member is already a voter")
+                    : new HelloVerdict.NotYet();
             case UNKNOWN -> new HelloVerdict.NotYet();
         };
     }
@@ -90,7 +92,7 @@ public final class HelloRule {
         if (told.startId().equals(known.startId())) {
             return HelloVerdict.Accept.PLAIN;
         }
-        String seen = "start " + known.startNumber() + " was seen, this is start " + told.startNumber();
+        String seen = "start " + known.startNumber() + " was seen; this is start " + told.startNumber();
         if (told.startNumber() == known.startNumber()) {
             return refuse(HelloReason.TWIN_START, seen);
         }
@@ -103,7 +105,7 @@ public final class HelloRule {
         if (endsBefore(told.begun().end(), known.forced())) {
             return refuse(
                     HelloReason.LOG_OLD,
-                    "entry " + known.forced().orElseThrow() + " was acknowledged, "
+                    "entry " + known.forced().orElseThrow() + " was acknowledged, but "
                             + told.begun()
                                     .end()
                                     .map(end -> "the log ends at entry " + end)
@@ -112,7 +114,7 @@ public final class HelloRule {
         if (told.begun().voteTerm() < known.voteTerm()) {
             return refuse(
                     HelloReason.VOTE_OLD,
-                    "term " + known.voteTerm() + " was reported, the vote file has term "
+                    "term " + known.voteTerm() + " was reported, but the Raft vote file contains term "
                             + told.begun().voteTerm());
         }
         return new HelloVerdict.AcceptUnlessPreviousStartRuns(false);
@@ -167,49 +169,51 @@ public final class HelloRule {
 
     /** Why a member refuses to let another one run. The number is part of the messages: never change or reuse it. */
     public enum HelloReason {
-        OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "it belongs to another cluster"),
+        OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "it belongs to a different cluster"),
         /** Ends the member with the same fault as a running member that detects its own removal. */
         REPLACED(2, MessageCode.MEMBER_REMOVED, false, "the cluster has replaced or removed this member"),
         BEGUN_ANEW(
                 3,
                 MessageCode.HELLO_BEGUN_ANEW,
                 false,
-                "it knows this member from another data directory: this one is new, the disk was lost, or two machines use"
-                        + " the same identity"),
+                "this member used a different data directory before. Either the directory is new, the "
+                        + "disk was lost, or two machines use the same identity"),
         FORMED_BEFORE(
                 4,
                 MessageCode.HELLO_BEGUN_ANEW,
                 false,
-                "it knows that this member has run before, but the data directory says that it has not: the directory is an"
-                        + " older copy"),
+                "this member has run before, but its data directory has no record of that. The "
+                        + "directory is an older copy"),
         LOG_OLD(
                 5,
                 MessageCode.HELLO_STATE_OLD,
                 false,
-                "this member has acknowledged more than its log holds: the log was lost or replaced by an older copy"),
+                "this member has acknowledged more entries than its log holds. The log was lost or "
+                        + "replaced by an older copy"),
         VOTE_OLD(
                 6,
                 MessageCode.HELLO_STATE_OLD,
                 false,
-                "this member has taken part in a later term than its vote file shows: the file was replaced by an older"
-                        + " copy"),
+                "this member has taken part in a later term than its Raft vote file shows. The file was"
+                        + " replaced by an older copy"),
         NEWER_START(
                 7,
                 MessageCode.HELLO_START_SUPERSEDED,
                 false,
-                "it has seen a newer start of this member: this data directory is an older copy, or another copy of it was"
-                        + " started since"),
+                "it has seen a newer start of this member. This data directory is an older copy, or "
+                        + "another copy was started in the meantime"),
         TWIN_START(
                 8,
                 MessageCode.HELLO_START_SUPERSEDED,
                 false,
-                "it has seen another start with the same number: two copies of this member's data directory were started"),
+                "it has seen a different start with the same number. Two copies of this member's data "
+                        + "directory were started"),
         /** The member keeps asking for a while, because the older process may be shutting down. */
         RUNS_TWICE(9, MessageCode.HELLO_RUNS_TWICE, true, "an earlier start of this member is still running");
 
         private static final String REPLACE =
-                "Never restore or copy a member: replace it with a new one, which starts with an empty data directory"
-                        + " and catches up from the others.";
+                "Never restore or copy a member. Replace it with a new member, which starts with an "
+                        + "empty data directory and catches up from the others.";
 
         private final int number;
         private final MessageCode fault;
@@ -243,16 +247,18 @@ public final class HelloRule {
 
         private String remedy() {
             return switch (this) {
-                case OTHER_CLUSTER -> "Put the matching configuration, tls and data together.";
+                case OTHER_CLUSTER -> "Make sure that raftkms.toml, tls/ and data/ belong to the same cluster.";
                 case REPLACED ->
-                    "If that was intended, shred its home and never start it again. Its id cannot be used again: to"
-                            + " have a member here again, create a new home.";
+                    "If the removal was intended, shred this member's home directory and never start it"
+                            + " again. Its id cannot be reused. To run a member on this host again, create a new "
+                            + "home directory.";
                 case RUNS_TWICE, TWIN_START, NEWER_START ->
-                    "Find the other process with this member's identity and stop one of the two. Run a data directory"
-                            + " on one machine only, and never run a copy of it. If you are not certain which one is"
-                            + " the original: " + REPLACE;
+                    "Find the other process with this member's identity and stop one of the two. Use a "
+                            + "data directory on one machine only, and never start a copy of it. If you are not "
+                            + "sure which directory is the original, use neither. " + REPLACE;
                 case BEGUN_ANEW, FORMED_BEFORE, LOG_OLD, VOTE_OLD ->
-                    "If a volume is not mounted or the path is wrong, fix that. Otherwise: " + REPLACE;
+                    "If a volume is not mounted or the path is wrong, fix that. Otherwise, this member "
+                            + "cannot run again. " + REPLACE;
             };
         }
 
@@ -262,7 +268,7 @@ public final class HelloRule {
                     return reason;
                 }
             }
-            throw new IllegalArgumentException("no reason has number " + number);
+            throw new IllegalArgumentException("unknown refusal reason " + number);
         }
     }
 }

@@ -35,7 +35,9 @@ public final class PeerEvidence {
     private final PeersStore peers;
     private final LongSupplier nanoTime;
     private final Map<MemberId, KnownStart> heard = new ConcurrentHashMap<>();
-    /** Collected here, since the applying thread adds to it for each entry, and {@link PeersStore} copies all records. */
+    /**
+     * Collected here, since the applying thread adds to it for each entry, and {@link PeersStore} copies all records.
+     */
     private final Map<MemberId, Evidence> told = new ConcurrentHashMap<>();
 
     private final Map<MemberId, ContactTimes> calls = new ConcurrentHashMap<>();

@@ -123,7 +123,8 @@ public sealed interface Command {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(enrolment, "enrolment");
             if (withoutFile && !isBare(enrolment)) {
-                throw new IllegalArgumentException("without a state file, a key gets a floor without sign bytes");
+                throw new IllegalArgumentException(
+                        "enrollment without a state file requires a floor without sign bytes");
             }
         }
 
@@ -154,7 +155,8 @@ public sealed interface Command {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(floor, "floor");
             if (chainWaits && lateFile) {
-                throw new IllegalArgumentException("a state file does not say that the chain waits");
+                throw new IllegalArgumentException(
+                        "a raise cannot both import a late state file and declare that the chain is waiting");
             }
         }
 
@@ -188,18 +190,19 @@ public sealed interface Command {
 
     /**
      * Reports that the chain has committed a height at or above everything that another signer can have signed before
-     * the named entry. Confirms an unconfirmed mark, or a jump. The leader has read this from the chain; neither its clock
-     * nor the chain is known to the ledger.
+     * the named entry. Confirms an unconfirmed mark, or a jump. The leader has read this from the chain; neither its
+     * clock nor the chain is known to the ledger.
      *
-     * @param since names what is confirmed, as {@link io.raftkms.consensus.rule.KeyState#awaitsConfirmation} gave it before
-     *     the chain was read
+     * @param since names what is confirmed, as {@link io.raftkms.consensus.rule.KeyState#awaitsConfirmation} gave it
+     *     before the chain was read
      * @param height the committed height, from 1
      */
     record Confirm(KeyId key, long since, long height) implements OnKey {
         public Confirm {
             Objects.requireNonNull(key, "key");
             if (since < 0 || height < 1) {
-                throw new IllegalArgumentException("a confirmation names a log index and a height of 1 or more");
+                throw new IllegalArgumentException(
+                        "a confirmation requires a log index of at least 0 and a height of at least 1");
             }
         }
 
@@ -230,7 +233,7 @@ public sealed interface Command {
         public Define {
             Definition.requireValid(name, signed);
             if (replaces < 0) {
-                throw new IllegalArgumentException("a log index is not negative");
+                throw new IllegalArgumentException("the log index must not be negative");
             }
         }
 
@@ -248,7 +251,8 @@ public sealed interface Command {
     /**
      * Replaces a key by a new one, because the chain does: seals the key, and enrols its successor.
      *
-     * @param usedElsewhere whether a commit already has a signature of the successor, so that its mark needs a confirmation
+     * @param usedElsewhere whether a commit already has a signature of the successor, so that its mark needs a
+     *     confirmation
      */
     record Rotate(KeyId key, ConsensusPublicKey successor, boolean usedElsewhere) implements OnKey {
         public Rotate {
@@ -288,7 +292,9 @@ public sealed interface Command {
             Objects.requireNonNull(key, "key");
             Objects.requireNonNull(floor, "floor");
             if (withoutFile && (neverUsedElsewhere || !isBare(floor))) {
-                throw new IllegalArgumentException("without a state file, a key gets only a floor without sign bytes");
+                throw new IllegalArgumentException(
+                        "unsealing without a state file requires a floor without sign bytes, and cannot declare"
+                        + " that the key was never used elsewhere");
             }
         }
 

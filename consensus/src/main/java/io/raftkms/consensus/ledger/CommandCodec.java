@@ -43,8 +43,8 @@ public final class CommandCodec {
         requireAtMost(MAX_ENTRY_BYTES, bytes);
         EntryRecord wire = parse(bytes);
         if (!KnownVersions.includes(wire.getVersion())) {
-            throw new UnknownEntryException("entry of version " + Integer.toUnsignedString(wire.getVersion())
-                    + "; this version of raftkms knows 1 to " + KnownVersions.newest());
+            throw new UnknownEntryException("entry has version " + Integer.toUnsignedString(wire.getVersion())
+                    + "; this version of raftkms supports 1 to " + KnownVersions.newest());
         }
         if (!wire.hasDefine()) {
             requireAtMost(MAX_BYTES_WITHOUT_DEFINITION, bytes);
@@ -56,17 +56,17 @@ public final class CommandCodec {
             Entry entry = new Entry(wire.getVersion(), CommandRecords.command(wire));
             if (!Arrays.equals(encode(entry), bytes)) {
                 throw new UnknownEntryException(
-                        "entry has fields that this version does not know, or a non-canonical" + " encoding");
+                        "entry contains unknown fields or is not canonically encoded");
             }
             return entry;
         } catch (IllegalArgumentException e) {
-            throw new UnknownEntryException("entry with an invalid value: " + e.getMessage(), e);
+            throw new UnknownEntryException("entry contains an invalid value: " + e.getMessage(), e);
         }
     }
 
     private static void requireAtMost(int most, byte[] bytes) throws UnknownEntryException {
         if (bytes.length > most) {
-            throw new UnknownEntryException("entry has " + bytes.length + " bytes, more than " + most);
+            throw new UnknownEntryException("entry has " + bytes.length + " bytes, more than the limit of " + most);
         }
     }
 

@@ -100,7 +100,7 @@ final class CommandRecords {
         } else if (command instanceof Command.Distrust distrust) {
             wire.setDistrust(DistrustRecord.newBuilder().setKey(WireValues.toRecord(distrust.key())));
         } else {
-            throw new IllegalStateException("no record for " + command.getClass());
+            throw new IllegalStateException("cannot encode command " + command.getClass());
         }
     }
 
@@ -168,7 +168,7 @@ final class CommandRecords {
                 new Command.FinalizeUpgrade(wire.getFinalizeUpgrade().getVersion());
             case COMMAND_NOT_SET ->
                 throw new UnknownEntryException("entry of version " + wire.getVersion()
-                        + " without a command that this version of raftkms knows");
+                        + " contains no command that this version of raftkms supports");
         };
     }
 
@@ -197,7 +197,7 @@ final class CommandRecords {
             case KEY -> new KeySelection.One(WireValues.keyId(wire.getKey()));
             case CHAIN_ID -> new KeySelection.Chain(wire.getChainId());
             case EVERY -> new KeySelection.Every();
-            case KEYS_NOT_SET -> throw new IllegalArgumentException("a pause says which keys");
+            case KEYS_NOT_SET -> throw new IllegalArgumentException("the key selection is missing");
         };
     }
 }

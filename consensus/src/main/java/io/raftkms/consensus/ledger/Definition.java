@@ -3,8 +3,8 @@ package io.raftkms.consensus.ledger;
 import com.google.protobuf.ByteString;
 
 /**
- * A definition of a chain or a relay, as the ledger keeps it. The ledger neither reads nor verifies it, and no decision on
- * a signature depends on it. A definition is replaced, but never deleted.
+ * A definition of a chain or a relay, as the ledger keeps it. The ledger neither reads nor verifies it, and no decision
+ * on a signature depends on it. A definition is replaced, but never deleted.
  *
  * @param name up to 64 letters, digits, hyphens, underscores and dots; the first is a letter
  * @param index log index of the entry that wrote it, from 1
@@ -20,13 +20,14 @@ public record Definition(String name, long index, ByteString signed) {
     public Definition {
         requireValid(name, signed);
         if (index < 1) {
-            throw new IllegalArgumentException("a definition names a log index of 1 or more");
+            throw new IllegalArgumentException("the log index of a definition must be at least 1");
         }
     }
 
     static void requireValid(String name, ByteString signed) {
         if (!name.matches("[A-Za-z][A-Za-z0-9_.-]{0,63}") || signed.isEmpty() || signed.size() > MAX_BYTES) {
-            throw new IllegalArgumentException("a definition has a plain name, and 1 to " + MAX_BYTES + " bytes");
+            throw new IllegalArgumentException(
+                    "a definition must have a valid name and a size of 1 to " + MAX_BYTES + " bytes");
         }
     }
 

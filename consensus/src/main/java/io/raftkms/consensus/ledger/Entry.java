@@ -14,14 +14,14 @@ public record Entry(int version, Command command) {
         Objects.requireNonNull(command, "command");
         if (version < command.firstVersion()) {
             throw new IllegalArgumentException(
-                    "this command needs entries of version " + command.firstVersion() + ", not " + version);
+                    "this command requires entries of version " + command.firstVersion() + ", not " + version);
         }
     }
 
     static void requireKnown(int version) {
         if (!KnownVersions.includes(version)) {
             throw new IllegalArgumentException(
-                    "entries of version 1 to " + KnownVersions.newest() + " are known, not " + version);
+                    "the entry version must be between 1 and " + KnownVersions.newest() + ", not " + version);
         }
     }
 }

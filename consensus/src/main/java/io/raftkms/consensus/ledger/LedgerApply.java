@@ -22,38 +22,39 @@ import java.util.function.UnaryOperator;
  * Applies an entry to the ledger. The result depends only on state and entry.
  *
  * <table>
- * <caption>Commands</caption>
- * <tr><th>command<th>state<th>answer<th>change
- * <tr><td>noop<td>any<td>done<td>none
- * <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
- * <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none; above an unconfirmed mark or
- *     beyond the jump limit, what the request shows about the chain
- * <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark stays
- * <tr><td>guess<td>anything else<td>not taken<td>none
- * <tr><td>return<td>exactly that guess is open<td>returned<td>its bytes are not reserved any more
- * <tr><td>return<td>anything else<td>nothing to return<td>none
- * <tr><td>enrol<td>key sealed<td>refused<td>none
- * <tr><td>enrol<td>key enrolled, equal values<td>enrolled already, with the current mark<td>none
- * <tr><td>enrol<td>key enrolled, other values<td>refused<td>none
- * <tr><td>enrol<td>floor whose bytes are for another chain or position<td>refused<td>none
- * <tr><td>enrol<td>ledger already has the maximum number of keys<td>refused<td>none
- * <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested; without a state
- *     file, {@link MarkTrust#WITHOUT_FILE}
- * <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
- * <tr><td>rotate<td colspan=3>{@link Rotation}
- * <tr><td>enrol, unseal, rotate<td>the key's other form may sign, or has a higher mark: {@link TwinKeys}<td>refused<td>none
- * <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
- * <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
- * <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
- *     learned about the chain before the pause no longer counts
- * <tr><td>define<td>the ledger has an earlier version, or is full<td>refused<td>none
- * <tr><td>define<td>it has these bytes under this name<td>taken<td>none
- * <tr><td>define<td>it has the definition that the command replaces<td>taken<td>the definition
- * <tr><td>define<td>anything else<td>not taken<td>none
- * <tr><td>finalize upgrade<td>entries already have that version<td>upgraded already<td>none
- * <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; doubt in the marks of keys
- *     that have signed nothing here
- * <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
+ *   <caption>Commands</caption>
+ *   <tr><th>command<th>state<th>answer<th>change
+ *   <tr><td>noop<td>any<td>done<td>none
+ *   <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
+ *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none; above an unconfirmed
+ *       mark or beyond the jump limit, what the request shows about the chain
+ *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark stays
+ *   <tr><td>guess<td>anything else<td>not taken<td>none
+ *   <tr><td>return<td>exactly that guess is open<td>returned<td>its bytes are not reserved any more
+ *   <tr><td>return<td>anything else<td>nothing to return<td>none
+ *   <tr><td>enrol<td>key sealed<td>refused<td>none
+ *   <tr><td>enrol<td>key enrolled, equal values<td>enrolled already, with the current mark<td>none
+ *   <tr><td>enrol<td>key enrolled, other values<td>refused<td>none
+ *   <tr><td>enrol<td>floor whose bytes are for another chain or position<td>refused<td>none
+ *   <tr><td>enrol<td>ledger already has the maximum number of keys<td>refused<td>none
+ *   <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested;
+ *       without a state file, {@link MarkTrust#WITHOUT_FILE}
+ *   <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
+ *   <tr><td>rotate<td colspan=3>{@link Rotation}
+ *   <tr><td>enrol, unseal, rotate<td>the key's other form may sign, or has a higher mark: {@link TwinKeys}
+ *       <td>refused<td>none
+ *   <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
+ *   <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
+ *   <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
+ *       learned about the chain before the pause no longer counts
+ *   <tr><td>define<td>the ledger has an earlier version, or is full<td>refused<td>none
+ *   <tr><td>define<td>it has these bytes under this name<td>taken<td>none
+ *   <tr><td>define<td>it has the definition that the command replaces<td>taken<td>the definition
+ *   <tr><td>define<td>anything else<td>not taken<td>none
+ *   <tr><td>finalize upgrade<td>entries already have that version<td>upgraded already<td>none
+ *   <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; doubt in
+ *       the marks of keys that have signed nothing here
+ *   <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
  * </table>
  *
  * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}, jumps and
@@ -183,8 +184,9 @@ final class LedgerApply {
         }
         return new Answer.EnrolmentRefused(
                 "the key is already enrolled on chain " + key.key().chainId() + " as " + key.enrolment() + ", not as "
-                        + enrolment + "; its high-water mark is " + key.mark() + "; nothing was changed. To sign only"
-                        + " above a higher position: raftkms state raise, or raftkms state import --raise",
+                        + enrolment + ". Its high-water mark is " + key.mark()
+                        + ". Nothing was changed. To raise the mark, run raftkms state raise or raftkms state "
+                        + "import --raise",
                 key.mark());
     }
 
@@ -193,7 +195,9 @@ final class LedgerApply {
                 state.keys().stream().filter(key -> which.includes(key.key())).toList();
         if (meant.isEmpty()) {
             return noMove(
-                    state, new Answer.Refused("no such key is enrolled: see raftkms state show", HeightRoundStep.ZERO));
+                    state, new Answer.Refused(
+                            "no such key is enrolled; to list the enrolled keys, run raftkms state show",
+                                    HeightRoundStep.ZERO));
         }
         List<KeyState> now = meant.stream().map(change).toList();
         LedgerState next = state;
@@ -221,13 +225,14 @@ final class LedgerApply {
             return noMove(
                     state,
                     new Answer.Refused(
-                            "a ledger of version " + state.version() + " has no definitions", HeightRoundStep.ZERO));
+                            "a ledger of version " + state.version() + " does not support definitions",
+                                    HeightRoundStep.ZERO));
         }
         if (present.isEmpty() && state.definitions().size() >= Definition.MAX_COUNT) {
             return noMove(
                     state,
                     new Answer.Refused(
-                            "the ledger is full: it has " + Definition.MAX_COUNT + " definitions",
+                            "the ledger is full: it holds " + Definition.MAX_COUNT + " definitions",
                             HeightRoundStep.ZERO));
         }
         if (present.filter(one -> one.signed().equals(command.signed())).isPresent()) {
@@ -248,7 +253,7 @@ final class LedgerApply {
             return noMove(
                     state,
                     new Answer.Refused(
-                            "log entries have version " + state.version() + ", which is later than " + version,
+                            "log entries already have version " + state.version() + ", which is newer than " + version,
                             HeightRoundStep.ZERO));
         }
         LedgerState next = state.withVersion(version);

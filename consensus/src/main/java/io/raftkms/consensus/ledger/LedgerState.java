@@ -21,8 +21,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a state while entries are applied. Two states
- * are equal if and only if their hashes are.
+ * All enrolled keys with their marks, and the definitions of chains and relays. Immutable, so any thread may read a
+ * state while entries are applied. Two states are equal if and only if their hashes are.
  */
 public final class LedgerState {
     /** Nothing is enrolled. */
@@ -50,28 +50,32 @@ public final class LedgerState {
     static LedgerState of(int version, List<KeyState> ascending) {
         Entry.requireKnown(version);
         if (ascending.size() > MAX_KEYS) {
-            throw new IllegalArgumentException("at most " + MAX_KEYS + " keys are enrolled, not " + ascending.size());
+            throw new IllegalArgumentException(
+                    "at most " + MAX_KEYS + " keys can be enrolled, not " + ascending.size());
         }
         for (KeyState key : ascending) {
             KeyType type = key.key().publicKey().type();
             if (KnownVersions.firstWith(type) > version) {
-                throw new IllegalArgumentException("a ledger of version " + version + " has no " + type + " keys");
+                throw new IllegalArgumentException(
+                        "a ledger of version " + version + " does not support " + type + " keys");
             }
             boolean doubted = key.doubt().isPresent()
                     || key.pause().filter(Pause::copiedKey).isPresent();
             if (doubted && version < KnownVersions.firstWithUnconfirmedMarks()) {
-                throw new IllegalArgumentException("a ledger of version " + version + " has no marks in doubt");
+                throw new IllegalArgumentException(
+                        "a ledger of version " + version + " does not support unconfirmed marks");
             }
             if (!key.guesses().isEmpty() && version < KnownVersions.firstWithGuesses()) {
-                throw new IllegalArgumentException("a ledger of version " + version + " has no guesses");
+                throw new IllegalArgumentException("a ledger of version " + version + " does not support guesses");
             }
             if (key.awaitsConfirmation().orElse(0L) != 0 && version < KnownVersions.firstWithConfirmations()) {
-                throw new IllegalArgumentException("a ledger of version " + version + " has no confirmations");
+                throw new IllegalArgumentException(
+                        "a ledger of version " + version + " does not support confirmations");
             }
         }
         for (int i = 1; i < ascending.size(); i++) {
             if (ascending.get(i - 1).key().compareTo(ascending.get(i).key()) >= 0) {
-                throw new IllegalArgumentException("keys ascend, each once");
+                throw new IllegalArgumentException("keys must be unique and in ascending order");
             }
         }
         return new LedgerState(version, List.copyOf(ascending), Collections.emptySortedMap());
@@ -208,7 +212,7 @@ public final class LedgerState {
         changed.forEach(one -> next.put(one.name(), one));
         if (version < KnownVersions.firstWithDefinitions() || next.size() > Definition.MAX_COUNT) {
             throw new IllegalArgumentException(
-                    "a ledger of version " + version + " cannot have " + next.size() + " definitions");
+                    "a ledger of version " + version + " cannot hold " + next.size() + " definitions");
         }
         return new LedgerState(version, ascending, Collections.unmodifiableSortedMap(next));
     }

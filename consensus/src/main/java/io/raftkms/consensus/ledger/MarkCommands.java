@@ -20,34 +20,38 @@ import java.util.Optional;
  * chain.
  *
  * <table>
- * <caption>Commands</caption>
- * <tr><th>command<th>state<th>answer<th>change
- * <tr><td>raise<td>sealed<td>refused<td>none
- * <tr><td>raise, the chain waits<td>taken over without a state file<td>refused<td>none
- * <tr><td>raise, late file<td>taken over without one, and the file may be the export of an earlier seal<td>refused<td>none
- * <tr><td>raise, late file<td>taken over without one, and the file is far below the mark<td>refused<td>none
- * <tr><td>raise, late file<td>taken over without one<td>raised<td>the higher of both marks, in doubt as after any raise
- * <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in the mark, if the
- *     chain is halted
- * <tr><td>raise<td>mark already there or above<td>refused<td>none
- * <tr><td>raise<td>other bytes reserved there<td>refused: conflict<td>none
- * <tr><td>raise<td>mark below<td>raised<td>mark, in doubt; reservations stay
- * <tr><td>lower<td>sealed, or not paused at every height<td>refused<td>none
- * <tr><td>lower<td>last lowering already set the mark there<td>lowered already<td>none
- * <tr><td>lower<td>not below the mark, or below a lifted seal<td>refused<td>none
- * <tr><td>lower<td>below what the reservations cover, without the option to forget them<td>refused<td>none
- * <tr><td>lower<td>otherwise<td>lowered<td>mark; reservations stay binding, or are forgotten
- * <tr><td>seal<td>sealed<td>sealed already<td>none
- * <tr><td>seal<td>any<td>sealed<td>seal; the mark is raised to the highest reservation
- * <tr><td>unseal<td>not sealed<td>refused<td>none
- * <tr><td>unseal without a file<td>sealed<td>unsealed<td>the higher of seal and floor, {@link MarkTrust#WITHOUT_FILE};
- *     earlier reservations are dropped
- * <tr><td>unseal<td>floor above the seal<td>unsealed<td>mark, in doubt; earlier reservations are dropped
- * <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted; the mark is in doubt
- * <tr><td>unseal<td>anything else<td>refused<td>none
- * <tr><td>confirm<td>sealed; paused for that height; nothing awaits a confirmation under the named index<td>refused<td>none
- * <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and at least at the end of the height
- * <tr><td>distrust<td>sealed, or any other<td>done<td>the mark is unconfirmed, and nothing above it is trusted
+ *   <caption>Commands</caption>
+ *   <tr><th>command<th>state<th>answer<th>change
+ *   <tr><td>raise<td>sealed<td>refused<td>none
+ *   <tr><td>raise, the chain waits<td>taken over without a state file<td>refused<td>none
+ *   <tr><td>raise, late file<td>taken over without one, and the file may be the export of an earlier seal
+ *       <td>refused<td>none
+ *   <tr><td>raise, late file<td>taken over without one, and the file is far below the mark<td>refused<td>none
+ *   <tr><td>raise, late file<td>taken over without one<td>raised<td>the higher of both marks, in doubt as after
+ *       any raise
+ *   <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in
+ *       the mark, if the chain is halted
+ *   <tr><td>raise<td>mark already there or above<td>refused<td>none
+ *   <tr><td>raise<td>other bytes reserved there<td>refused: conflict<td>none
+ *   <tr><td>raise<td>mark below<td>raised<td>mark, in doubt; reservations stay
+ *   <tr><td>lower<td>sealed, or not paused at every height<td>refused<td>none
+ *   <tr><td>lower<td>last lowering already set the mark there<td>lowered already<td>none
+ *   <tr><td>lower<td>not below the mark, or below a lifted seal<td>refused<td>none
+ *   <tr><td>lower<td>below what the reservations cover, without the option to forget them<td>refused<td>none
+ *   <tr><td>lower<td>otherwise<td>lowered<td>mark; reservations stay binding, or are forgotten
+ *   <tr><td>seal<td>sealed<td>sealed already<td>none
+ *   <tr><td>seal<td>any<td>sealed<td>seal; the mark is raised to the highest reservation
+ *   <tr><td>unseal<td>not sealed<td>refused<td>none
+ *   <tr><td>unseal without a file<td>sealed<td>unsealed<td>the higher of seal and floor,
+ *       {@link MarkTrust#WITHOUT_FILE}; earlier reservations are dropped
+ *   <tr><td>unseal<td>floor above the seal<td>unsealed<td>mark, in doubt; earlier reservations are dropped
+ *   <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted;
+ *       the mark is in doubt
+ *   <tr><td>unseal<td>anything else<td>refused<td>none
+ *   <tr><td>confirm<td>sealed; paused for that height; nothing awaits a confirmation under the named index
+ *       <td>refused<td>none
+ *   <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and at least at the end of the height
+ *   <tr><td>distrust<td>sealed, or any other<td>done<td>the mark is unconfirmed, and nothing above it is trusted
  * </table>
  *
  * Only confirm, a late file, and an unsealing with a file above the seal end {@link MarkTrust#WITHOUT_FILE}.
@@ -82,7 +86,7 @@ final class MarkCommands {
                     .map(key -> unchanged(state.with(origin.doubted(key, false)), new Answer.Done()))
                     .orElseGet(() -> notEnrolled(state, distrust.key()));
         }
-        throw new IllegalStateException("no meaning for " + command.getClass());
+        throw new IllegalStateException("unsupported command " + command.getClass());
     }
 
     private static Transition raise(LedgerState state, Command.Raise command, Origin origin) {
@@ -102,9 +106,9 @@ final class MarkCommands {
         if (key.lacksStateFile() && command.chainWaits()) {
             return refused(
                     state,
-                    "the key was taken over without a state file, so nothing shows what it has signed at the height at"
-                            + " which the chain waits. Give the old signer's state file to raftkms state import, with"
-                            + " --chain-waits",
+                    "the key was taken over without a state file, so it is unknown what the key signed "
+                            + "at the height where the chain is halted. Import the old signer's state file with "
+                            + "raftkms state import --chain-waits",
                     key);
         }
         if (key.lacksStateFile() && command.lateFile()) {
@@ -119,7 +123,7 @@ final class MarkCommands {
         if (floor.at().compareTo(key.mark()) <= 0) {
             return refused(
                     state,
-                    "the high-water mark is already at " + key.mark().asMark() + ", which is not below the requested "
+                    "the high-water mark is already at " + key.mark().asMark() + ", at or above the requested "
                             + floor.at().asMark(),
                     key);
         }
@@ -140,17 +144,18 @@ final class MarkCommands {
                 .isPresent()) {
             return refused(
                     state,
-                    "the key was sealed here at " + key.seal().get().at().asMark() + ", and the file shows no vote"
-                            + " above that: import the newest state file of the signer that had the key since",
+                    "the key was sealed here at " + key.seal().get().at().asMark()
+                            + ", and the state file shows no vote above that position. Import the newest state "
+                            + "file of the signer that has held the key since then",
                     key);
         }
         if (key.mark().height() - floor.at().height() > LATE_FILE_BELOW) {
             return refused(
                     state,
-                    "the file ends at " + floor.at().asMark() + ", far below the mark "
+                    "the state file ends at " + floor.at().asMark() + ", far below the mark "
                             + key.mark().asMark()
-                            + ", so it may be an old copy. Give the file that the old signer wrote last, or let RPC"
-                            + " confirm the mark",
+                            + ", so it may be an old copy. Import the old signer's newest state file, or let "
+                            + "raftkms confirm the mark through RPC",
                     key);
         }
         if (floor.at().compareTo(key.mark()) <= 0) {
@@ -209,12 +214,12 @@ final class MarkCommands {
         }
         if (key.seal().isPresent() && command.to().compareTo(key.seal().get().at()) < 0) {
             return Optional.of("the key was sealed at " + key.seal().get().at()
-                    + " and can no longer sign below that, because another signer had it");
+                    + " and handed to another signer, so the mark cannot be lowered below that position");
         }
         if (!command.forgetRecent() && command.to().compareTo(key.lowestMark()) < 0) {
             return Optional.of(
-                    "below " + key.lowestMark().asMark() + " it is no longer known what was signed, so different"
-                            + " bytes could be signed there; --forget-recent allows that");
+                    "the ledger has no complete record of signatures below " + key.lowestMark().asMark()
+                            + ", so the key could double-sign there. To accept that risk, use --forget-recent");
         }
         return Optional.empty();
     }
@@ -265,8 +270,8 @@ final class MarkCommands {
             if (!floor.signBytes().stream().allMatch(bytesAt(key, floor.at())::equals)) {
                 return refused(
                         state,
-                        "the file has different sign bytes at " + floor.at()
-                                + " than were signed here: the key was used elsewhere",
+                        "the state file's sign bytes at " + floor.at()
+                                + " differ from the bytes signed here: the key was used elsewhere",
                         key);
             }
             return moved(state, origin.doubted(key.readmittedUnused(), false), new Answer.Unsealed(key.mark()));
@@ -284,7 +289,7 @@ final class MarkCommands {
             return refused(state, sealedText(key), key);
         }
         if (key.pause().filter(pause -> pause.covers(command.height())).isPresent()) {
-            return refused(state, "the key is paused, so another signer may have it", key);
+            return refused(state, "the key is paused, so another signer may be using it", key);
         }
         if (!key.awaitsConfirmation().equals(Optional.of(command.since()))) {
             return refused(state, "the high-water mark has changed since the chain was read", key);
@@ -317,16 +322,18 @@ final class MarkCommands {
                 .map(bytes -> new Reservation(floor.at(), bytes))
                 .filter(signed -> !DoubleSignRule.wellFormed(version, key, signed))
                 .map(signed -> DoubleSignRule.wellFormed(key, signed)
-                        ? "the sign bytes in the state file have a form that needs log entries of version "
+                        ? "the sign bytes in the state file use a format that requires log entries of "
+                                + "version "
                                 + KnownVersions.firstWithSignBytesOfForks()
-                                + "; run raftkms cluster finalize-upgrade, then this command again"
-                        : "the sign bytes in the state file are not those of a vote or proposal at " + floor.at()
+                                + "; run raftkms cluster finalize-upgrade, then run this command again"
+                        : "the sign bytes in the state file do not encode a vote or proposal at " + floor.at()
                                 + " on chain " + key.chainId());
     }
 
     static String sealedText(KeyState key) {
-        return "the key is sealed at " + key.mark() + ": another signer may have it. To use it here again, import that"
-                + " signer's newest state file, which must be above the seal: raftkms state import";
+        return "the key is sealed at " + key.mark()
+                + ": another signer may be using it. To use the key here again, run raftkms state import with "
+                + "that signer's newest state file. The position in the file must be above the seal";
     }
 
     private static int binding(KeyState key) {
@@ -345,7 +352,7 @@ final class MarkCommands {
                 state,
                 new Answer.Refused(
                         "the key is not enrolled on chain " + key.chainId()
-                                + "; raftkms cluster status names the command that enrols it",
+                                + "; run raftkms cluster status to see how to enroll it",
                         HeightRoundStep.ZERO));
     }
 

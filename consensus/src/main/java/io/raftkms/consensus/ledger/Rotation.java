@@ -11,26 +11,27 @@ import java.util.Optional;
  * Applies {@link Command.Rotate}. The first row that matches decides.
  *
  * <table>
- * <caption>A rotation from an old to a new key</caption>
- * <tr><th>state<th>answer<th>change
- * <tr><td>the ledger has an earlier version<td>refused<td>none
- * <tr><td>the new key is sealed, or the old key is not enrolled<td>refused<td>none
- * <tr><td>the old key is sealed, and the new key is enrolled<td>rotated already<td>none
- * <tr><td>the old key is sealed<td>refused: another signer has the validator<td>none
- * <tr><td>the new key is enrolled<td>rotated<td>the old key is sealed; the new key keeps its own state
- * <tr><td>the ledger is full<td>refused<td>none
- * <tr><td>otherwise<td>rotated<td>the old key is sealed; the new key is enrolled at the old key's mark, with its pause
+ *   <caption>A rotation from an old to a new key</caption>
+ *   <tr><th>state<th>answer<th>change
+ *   <tr><td>the ledger has an earlier version<td>refused<td>none
+ *   <tr><td>the new key is sealed, or the old key is not enrolled<td>refused<td>none
+ *   <tr><td>the old key is sealed, and the new key is enrolled<td>rotated already<td>none
+ *   <tr><td>the old key is sealed<td>refused: another signer has the validator<td>none
+ *   <tr><td>the new key is enrolled<td>rotated<td>the old key is sealed; the new key keeps its own state
+ *   <tr><td>the ledger is full<td>refused<td>none
+ *   <tr><td>otherwise<td>rotated<td>the old key is sealed; the new key is enrolled at the old key's mark, with its
+ *       pause
  * </table>
  *
- * <p>The new key's mark is confirmed only if the old key's mark is. An unconfirmed mark can mean that this ledger is an old
- * copy, and the lost original may have rotated and signed with the new key.
+ * <p>The new key's mark is confirmed only if the old key's mark is. An unconfirmed mark can mean that this ledger is an
+ * old copy, and the lost original may have rotated and signed with the new key.
  */
 final class Rotation {
     private Rotation() {}
 
     static Transition apply(LedgerState state, Command.Rotate command, long index) {
         if (state.version() < command.firstVersion()) {
-            return refused(state, "a ledger of version " + state.version() + " has no rotations");
+            return refused(state, "a ledger of version " + state.version() + " does not support key rotation");
         }
         Optional<KeyState> found = state.key(command.key());
         Optional<KeyState> known = state.key(command.successorId());
@@ -40,7 +41,7 @@ final class Rotation {
         KeyState old = found.get();
         if (old.sealed()) {
             return known.map(next -> new Transition(state, new Answer.Rotated(next.mark(), true), Optional.empty()))
-                    .orElseGet(() -> refused(state, "the old key is sealed, so another signer may have both keys"));
+                    .orElseGet(() -> refused(state, "the old key is sealed, so another signer may hold both keys"));
         }
         if (known.isEmpty() && state.keys().size() >= LedgerState.MAX_KEYS) {
             return refused(state, "the ledger is full: " + LedgerState.MAX_KEYS + " keys are enrolled");

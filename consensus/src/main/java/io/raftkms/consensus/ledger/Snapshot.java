@@ -12,7 +12,7 @@ public record Snapshot(LedgerState state, long term, long index) {
     public Snapshot {
         Objects.requireNonNull(state, "state");
         if (term < 0 || index < 0) {
-            throw new IllegalArgumentException("term and index are not negative: " + term + "/" + index);
+            throw new IllegalArgumentException("term and index must not be negative: " + term + "/" + index);
         }
     }
 }

@@ -64,7 +64,7 @@ public final class SnapshotCodec {
         if (bytes.length < HEADER_BYTES + Sha256.BYTES || bytes.length > MAX_SNAPSHOT_BYTES) {
             throw new SnapshotFormatException(
                     SnapshotDefect.DAMAGED,
-                    "snapshot has " + bytes.length + " bytes; it has " + (HEADER_BYTES + Sha256.BYTES) + " to "
+                    "snapshot has " + bytes.length + " bytes; expected " + (HEADER_BYTES + Sha256.BYTES) + " to "
                             + MAX_SNAPSHOT_BYTES);
         }
         int end = bytes.length - Sha256.BYTES;
@@ -77,7 +77,8 @@ public final class SnapshotCodec {
         if (length != end - HEADER_BYTES) {
             throw new SnapshotFormatException(
                     SnapshotDefect.MALFORMED,
-                    "snapshot has a state of " + (end - HEADER_BYTES) + " bytes, not " + length);
+                    "snapshot contains a state of " + (end - HEADER_BYTES) + " bytes, but its header declares "
+                            + length);
         }
         byte[] body = Arrays.copyOfRange(bytes, HEADER_BYTES, end);
         try {
@@ -86,7 +87,7 @@ public final class SnapshotCodec {
             boolean newer = StateCodec.ofUnknownVersion(body);
             throw new SnapshotFormatException(
                     newer ? SnapshotDefect.UNKNOWN_VERSION : SnapshotDefect.MALFORMED,
-                    "snapshot without a ledger: " + e.getMessage(),
+                    "snapshot does not contain a valid ledger: " + e.getMessage(),
                     e);
         }
     }
@@ -97,16 +98,17 @@ public final class SnapshotCodec {
             file.get(magic);
         }
         if (!Arrays.equals(magic, MAGIC)) {
-            throw new SnapshotFormatException(SnapshotDefect.NOT_A_SNAPSHOT, "not a snapshot of a ledger");
+            throw new SnapshotFormatException(SnapshotDefect.NOT_A_SNAPSHOT, "not a ledger snapshot");
         }
         if (file.remaining() < Integer.BYTES) {
-            throw new SnapshotFormatException(SnapshotDefect.DAMAGED, "snapshot is cut off within its header");
+            throw new SnapshotFormatException(SnapshotDefect.DAMAGED, "snapshot header is truncated");
         }
         int version = file.getInt();
         if (version != FORMAT_VERSION) {
             throw new SnapshotFormatException(
                     SnapshotDefect.UNKNOWN_VERSION,
-                    "snapshot of format version " + Integer.toUnsignedString(version) + "; this program knows "
+                    "snapshot has format version " + Integer.toUnsignedString(version)
+                            + "; this version of raftkms supports only "
                             + FORMAT_VERSION);
         }
     }

@@ -58,7 +58,7 @@ final class StateCodec {
         }
         if (!Arrays.equals(encode(state), bytes)) {
             throw new IllegalArgumentException(
-                    "has fields that this version does not know, or a non-canonical" + " encoding");
+                    "the state contains unknown fields or is not canonically encoded");
         }
         return state;
     }

@@ -9,9 +9,9 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Keeps one validator from having two marks. The compressed and the uncompressed secp256k1eth key of one secret make the same
- * signatures, but are two {@link KeyId}s. So one of them may sign on a chain only if the other is sealed there, at or below
- * its mark. Both types begin with version 4, so no older entry is affected.
+ * Keeps one validator from having two marks. The compressed and the uncompressed secp256k1eth key of one secret make
+ * the same signatures, but are two {@link KeyId}s. So one of them may sign on a chain only if the other is sealed
+ * there, at or below its mark. Both types begin with version 4, so no older entry is affected.
  */
 final class TwinKeys {
     private TwinKeys() {}
@@ -32,11 +32,11 @@ final class TwinKeys {
         if (twin.get().sealed() && next.orElseThrow().mark().compareTo(twinMark) >= 0) {
             return wanted;
         }
-        String reason = "the same secret is enrolled on chain " + key.chainId() + " as a key of type "
+        String reason = "the same private key is already enrolled on chain " + key.chainId() + " as a key of type "
                 + twin.get().key().publicKey().type().wireName() + ", with the high-water mark " + twinMark.asMark()
-                + ". Both forms make the same signatures. To change the form, "
-                + (twin.get().sealed() ? "" : "seal that key with raftkms state export, then ")
-                + "import a state file that is not below that mark";
+                + ". Both key types produce the same signatures. To change the type, "
+                + (twin.get().sealed() ? "" : "seal the enrolled key with raftkms state export, then ")
+                + "import a state file at or above that mark";
         HeightRoundStep mark = before.key(key).map(KeyState::mark).orElse(HeightRoundStep.ZERO);
         return new Transition(before, refusal.apply(reason, mark), Optional.empty());
     }

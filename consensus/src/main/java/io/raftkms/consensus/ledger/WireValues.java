@@ -143,7 +143,7 @@ final class WireValues {
         return switch (wire.getStartCase()) {
             case NEW_CHAIN -> new Enrolment.NewChain(wire.getNewChain().getInitialHeight());
             case FLOOR -> floor(wire.getFloor());
-            case START_NOT_SET -> throw new IllegalArgumentException("an enrolment says where the key begins");
+            case START_NOT_SET -> throw new IllegalArgumentException("the enrollment has no starting position");
         };
     }
 }

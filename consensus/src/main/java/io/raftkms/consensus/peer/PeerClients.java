@@ -81,7 +81,8 @@ public final class PeerClients implements AutoCloseable {
             }
         } catch (SSLException e) {
             close();
-            throw new MemberFaultException(MessageCode.TLS_INVALID, "This Java cannot use the TLS material.", e);
+            throw new MemberFaultException(MessageCode.TLS_INVALID,
+                    "This Java runtime cannot use the TLS certificates or key.", e);
         }
     }
 
@@ -104,8 +105,8 @@ public final class PeerClients implements AutoCloseable {
     }
 
     /**
-     * Opens a channel to a member that is about to be added. It stays open until {@link #forgetJoiner}, regardless of the
-     * membership.
+     * Opens a channel to a member that is about to be added. It stays open until {@link #forgetJoiner}, regardless of
+     * the membership.
      */
     public synchronized void connectJoiner(MemberSettings.Member joiner) {
         guests.add(joiner.id());
@@ -113,8 +114,8 @@ public final class PeerClients implements AutoCloseable {
     }
 
     /**
-     * Ends the effect of {@link #connectJoiner}: the channel is closed after the next change of membership that does not
-     * include the member.
+     * Ends the effect of {@link #connectJoiner}: the channel is closed after the next change of membership that does
+     * not include the member.
      */
     public synchronized void forgetJoiner(MemberId joiner) {
         guests.remove(joiner);
@@ -129,7 +130,7 @@ public final class PeerClients implements AutoCloseable {
         try {
             open(member);
         } catch (SSLException e) {
-            LOG.error("no channel to {}: {}", member.id(), PlainCause.of(e));
+            LOG.error("cannot open a channel to {}: {}", member.id(), PlainCause.of(e));
             return;
         }
         if (there != null) {
@@ -183,7 +184,7 @@ public final class PeerClients implements AutoCloseable {
             try {
                 tls.handshakeWith(member, HANDSHAKE);
             } catch (IOException e) {
-                LOG.debug("{} is still called with the previous certificate: {}", member.id(), PlainCause.of(e));
+                LOG.debug("still using the previous certificate for calls to {}: {}", member.id(), PlainCause.of(e));
                 later(timer, HANDSHAKE_AGAIN, () -> renew(member, renewed, raft));
                 return;
             }
@@ -197,7 +198,7 @@ public final class PeerClients implements AutoCloseable {
         try {
             timer.schedule(task, wait.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
-            LOG.debug("closing: no further attempt to connect");
+            LOG.debug("shutting down; not reconnecting");
         }
     }
 
@@ -223,7 +224,7 @@ public final class PeerClients implements AutoCloseable {
                     new PeerChannel(to.id().toString(), port, tls.forChannelTo(to.id(), fingerprint), executor, timer);
             return own.call(PeerMethods.STATUS, request, deadline).whenComplete((reply, failure) -> own.end());
         } catch (SSLException e) {
-            return CompletableFuture.failedFuture(new PeerCallException("no channel to " + to.id(), e));
+            return CompletableFuture.failedFuture(new PeerCallException("cannot open a channel to " + to.id(), e));
         }
     }
 
@@ -237,11 +238,12 @@ public final class PeerClients implements AutoCloseable {
         PeerChannel channel = channels.get(to);
         if (channel == null) {
             return CompletableFuture.failedFuture(
-                    new PeerCallException(to + " is not another member of this cluster", null));
+                    new PeerCallException(to + " is not one of the other members of this cluster", null));
         }
         if (request.length > PeerMethods.MAX_MESSAGE_BYTES) {
             return CompletableFuture.failedFuture(new PeerCallException(
-                    "a message of " + request.length + " bytes is longer than " + PeerMethods.MAX_MESSAGE_BYTES, null));
+                    "a message of " + request.length + " bytes exceeds the limit of " + PeerMethods.MAX_MESSAGE_BYTES,
+                            null));
         }
         if (silence.isOn()) {
             CompletableFuture<byte[]> lost = new CompletableFuture<>();
@@ -313,7 +315,7 @@ public final class PeerClients implements AutoCloseable {
             ClientCalls.asyncUnaryCall(call, request, new Reply(reply));
             reply.whenComplete((bytes, failure) -> {
                 if (reply.isCancelled()) {
-                    call.cancel("given up", null);
+                    call.cancel("canceled by the caller", null);
                 }
             });
             return reply;

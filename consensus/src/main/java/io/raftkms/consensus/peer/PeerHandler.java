@@ -24,12 +24,12 @@ public interface PeerHandler {
 
     /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
     default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member does not serve relays"));
     }
 
     /** Takes a relay's report, and answers with what the relay has to know about the cluster. */
     default CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
-        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member serves no relays"));
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("this member does not serve relays"));
     }
 
     /**

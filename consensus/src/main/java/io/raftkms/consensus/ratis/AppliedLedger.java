@@ -13,8 +13,8 @@ record AppliedLedger(LedgerState state, long index) {
     private static final int MOST_UNAPPLIED = 256;
 
     /**
-     * What the ledger becomes if the entries after the index are committed. Changes nothing. An entry that cannot be read
-     * is left to the applying thread, which ends the process.
+     * What the ledger becomes if the entries after the index are committed. Changes nothing. An entry that cannot be
+     * read is left to the applying thread, which ends the process.
      */
     LedgerState withRestOf(RaftLog log) {
         LedgerState expected = state;

@@ -23,11 +23,11 @@ public final class CallFailure {
         return switch (status.getCode()) {
             case PERMISSION_DENIED, FAILED_PRECONDITION, INVALID_ARGUMENT ->
                 status.getDescription() == null ? "the call was refused" : status.getDescription();
-            case UNAVAILABLE -> "it does not accept calls now";
-            case UNIMPLEMENTED -> "this port or release does not know the call";
-            case CANCELLED -> "the call was cancelled";
+            case UNAVAILABLE -> "it is not accepting calls right now";
+            case UNIMPLEMENTED -> "this port or release does not support the call";
+            case CANCELLED -> "the call was canceled";
             case RESOURCE_EXHAUSTED -> "a message is too long";
-            default -> "the call failed there";
+            default -> "the call failed on the remote member";
         };
     }
 }

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * Tells a follower of a commit inside a call that the leader makes anyway, which saves a heartbeat and its reply. The
  * follower hands the notice to its own Ratis as that heartbeat.
  *
- * <p>A notice does not pass the {@link RaftGate}, so it can do less than a heartbeat: it changes neither term nor leader,
- * and it always names its entry, which Ratis compares with the log.
+ * <p>A notice does not pass the {@link RaftGate}, so it can do less than a heartbeat: it changes neither term nor
+ * leader, and it always names its entry, which Ratis compares with the log.
  */
 public final class CommitNotices {
     private static final Logger LOG = LoggerFactory.getLogger(CommitNotices.class);
@@ -62,7 +62,7 @@ public final class CommitNotices {
         try {
             CompletableFuture<?> unused = division.getRaftServer().appendEntriesAsync(heartbeat);
         } catch (IOException e) {
-            LOG.debug("a notice of a commit was not delivered; the next heartbeat brings it", e);
+            LOG.debug("cannot deliver a commit notice; the next heartbeat will carry the commit index", e);
         }
     }
 }

@@ -166,7 +166,7 @@ public final class DivisionView {
         return division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .filter(peer -> !GroupLayout.member(peer, false).equals(member(peer, RaftPeerRole.FOLLOWER)))
                 .map(peer -> GroupLayout.memberId(peer.getId()).name() + ": " + address(peer, RaftPeerRole.FOLLOWER)
-                        + ", before " + peer.getAddress())
+                        + ", previously " + peer.getAddress())
                 .toList();
     }
 

@@ -76,7 +76,7 @@ public final class DivisionWatch implements Runnable {
         LifeCycle.State group = division.getInfo().getLifeCycleState();
         if (isOver(group) || isOver(server.getLifeCycleState())) {
             halted = true;
-            closed.accept("Ratis closed the group: it is " + group);
+            closed.accept("Ratis closed the group; its state is " + group);
         } else if (group == LifeCycle.State.RUNNING && !division.getRaftLog().isOpened()) {
             halt(MessageCode.RAFT_CLOSED, "Ratis closed the log");
         } else if (electionIsMissing()) {
@@ -84,7 +84,8 @@ public final class DivisionWatch implements Runnable {
         } else if (listensAsFollower()) {
             halt(
                     MessageCode.RAFT_START_FAILED,
-                    "The log made this member a listener only after Raft had started; a restart applies that");
+                    "This member became a listener after Raft had started. Restart the member to apply "
+                            + "the new role");
         } else if (writerHangs(LEADER_HANGS)) {
             Duration limit = othersAreAhead.getAsBoolean() ? LEADER_HANGS : WRITER_HANGS;
             if (writerHangs(limit)) {

@@ -197,7 +197,7 @@ public final class DurableVoteRpc implements RpcType {
         private void mustHaveVoted(RequestVoteRequestProto request) throws IOException {
             String self = request.getServerRequest().getRequestorId().toStringUtf8();
             if (!parts.force().forceVote(request.getCandidateTerm(), self)) {
-                throw new IOException("the vote file does not say that this member votes for itself in term "
+                throw new IOException("the Raft vote file does not contain this member's vote for itself in term "
                         + request.getCandidateTerm());
             }
             parts.patience().voted(RaftPeerId.valueOf(self), request.getCandidateTerm());
@@ -289,10 +289,11 @@ public final class DurableVoteRpc implements RpcType {
      * answer, after it has waited for this member's own election to end, if there was one.
      *
      * <table>
-     * <caption>Answers to a candidate</caption>
-     * <tr><td>answer to a pre-vote<td>sent: it promises nothing
-     * <tr><td>refusal<td>sent after the fsync of the directory, whatever the file contains: it promises nothing
-     * <tr><td>vote<td>sent if the durable file contains a vote for that candidate in that term; otherwise the call fails
+     *   <caption>Answers to a candidate</caption>
+     *   <tr><td>answer to a pre-vote<td>sent: it promises nothing
+     *   <tr><td>refusal<td>sent after the fsync of the directory, whatever the file contains: it promises nothing
+     *   <tr><td>vote<td>sent if the durable file contains a vote for that candidate in that term; otherwise the call
+     *       fails
      * </table>
      */
     static final class VoteReplyInterceptor implements ServerInterceptor {
@@ -338,7 +339,7 @@ public final class DurableVoteRpc implements RpcType {
                 if (!((RequestVoteReplyProto) reply).getServerReply().getSuccess()) {
                     force.force();
                 } else if (!force.forceVote(asked.getCandidateTerm(), candidate)) {
-                    throw new IllegalStateException("the vote file does not have the vote for " + candidate
+                    throw new IllegalStateException("the Raft vote file does not contain the vote for " + candidate
                             + " in term " + asked.getCandidateTerm());
                 }
                 super.sendMessage(reply);

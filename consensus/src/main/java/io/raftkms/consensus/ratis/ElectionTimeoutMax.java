@@ -35,7 +35,8 @@ public final class ElectionTimeoutMax {
             field.set(properties, max);
         } catch (ReflectiveOperationException | RuntimeException e) {
             LOG.warn(
-                    "cannot change the timeout of the first election, which may take longer: it stays at {}",
+                    "cannot change the timeout of the first election from {}; the election may take "
+                            + "longer",
                     properties.maxRpcTimeout(),
                     e);
         }

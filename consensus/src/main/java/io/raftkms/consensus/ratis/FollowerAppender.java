@@ -39,12 +39,12 @@ import org.slf4j.LoggerFactory;
  * Sends one follower the entries that it lacks, or a snapshot if the log no longer has them, and heartbeats. Uses the
  * same protocol as Ratis' own appender, with fewer steps: decision 0105.
  *
- * <p>The appender has a thread that sends, but a new entry usually leaves {@link #sendAppended on the thread that appended
- * it}. Answers arrive on network threads.
+ * <p>The appender has a thread that sends, but a new entry usually leaves
+ * {@link #sendAppended on the thread that appended it}. Answers arrive on network threads.
  *
- * <p>The list of unanswered requests and the follower's next index change together under this object's monitor. Locks are
- * taken in this order: {@link #sending}, the monitor, the read lock of the log. The monitor is never held while sending, and
- * code that may hold a lock of Ratis never acquires it.
+ * <p>The list of unanswered requests and the follower's next index change together under this object's monitor. Locks
+ * are taken in this order: {@link #sending}, the monitor, the read lock of the log. The monitor is never held while
+ * sending, and code that may hold a lock of Ratis never acquires it.
  */
 public final class FollowerAppender extends LogAppenderBase implements AppendStreams.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
@@ -65,7 +65,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private final AtomicLong nextCallId = new AtomicLong();
     private final Semaphore due = new Semaphore(0);
 
-    /** Held while a request is built and sent, so that requests leave in order. Only the appender's thread waits for it. */
+    /**
+     * Held while a request is built and sent, so that requests leave in order. Only the appender's thread waits for it.
+     */
     private final ReentrantLock sending = new ReentrantLock();
 
     /** The thread that last called {@link #expectAppend} and will call {@link #sendAppended}; null if there is none. */
@@ -140,15 +142,18 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         }
     }
 
-    /** The calling thread is about to append an entry. It must call {@link #sendAppended} afterwards, even if that fails. */
+    /**
+     * The calling thread is about to append an entry. It must call {@link #sendAppended} afterwards, even if that
+     * fails.
+     */
     public void expectAppend() {
         appending = Thread.currentThread();
     }
 
     /**
-     * Sends the newest entry on the calling thread if the follower has all others, which saves a thread switch. That entry
-     * is in memory, so this waits for neither disk nor network. Everything else is left to the appender's thread. The caller
-     * must hold no lock of Ratis.
+     * Sends the newest entry on the calling thread if the follower has all others, which saves a thread switch. That
+     * entry is in memory, so this waits for neither disk nor network. Everything else is left to the appender's thread.
+     * The caller must hold no lock of Ratis.
      */
     public void sendAppended() {
         appending = null;
@@ -160,7 +165,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         try {
             done = !isRunning() || (sendNewest() && !shouldSendAppendEntries());
         } catch (IOException | RuntimeException e) {
-            LOG.debug("an entry for {} is left to the appender's thread", getFollowerId(), e);
+            LOG.debug("cannot send an entry to {} directly; the appender thread will send it", getFollowerId(), e);
         } finally {
             sending.unlock();
         }
@@ -200,8 +205,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     }
 
     /**
-     * True if there is something to send. There is no extra message for a new commit index unless {@link #announceCommit}
-     * asks for one: heartbeats carry it, and another message would only delay a signature with a whole key.
+     * True if there is something to send. There is no extra message for a new commit index unless
+     * {@link #announceCommit} asks for one: heartbeats carry it, and another message would only delay a signature with
+     * a whole key.
      */
     @Override
     public boolean shouldSendAppendEntries() {
@@ -392,7 +398,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                     onFollowerTerm(reply.getTerm());
                     return false;
                 }
-                default -> throw new IOException("it answers " + reply.getResult());
+                default -> throw new IOException("it replied " + reply.getResult());
             }
         }
         return true;
@@ -431,7 +437,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             case INCONSISTENCY -> {
                 follower.getErrorState().updateErrorCount(true);
                 LOG.debug(
-                        "{} lacks earlier entries than it was sent; it needs entry {}",
+                        "{} is missing earlier entries; it needs entry {}",
                         getFollowerId(),
                         reply.getNextIndex());
                 long asked = sent.map(Unanswered.Sent::firstEntry).orElse(RaftLog.INVALID_LOG_INDEX);
@@ -440,7 +446,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                     follower.setNextIndex(getNextIndexForInconsistency(asked, reply.getNextIndex()));
                 }
             }
-            default -> throw new IllegalStateException("result " + reply.getResult());
+            default -> throw new IllegalStateException("unexpected result " + reply.getResult());
         }
         getLeaderState().onAppendEntriesReply(this, reply);
         notifyLogAppender();

@@ -54,19 +54,19 @@ public final class GroupLayout {
                 settings.members().stream().filter(member -> !member.listener()).count();
         if (voters == 0) {
             throw new MemberFaultException(
-                    MessageCode.GROUP_INVALID, "All configured members are listeners: nobody could vote or lead.");
+                    MessageCode.GROUP_INVALID, "All configured members are listeners, so no leader can be elected.");
         }
         if (settings.members().stream()
                 .allMatch(member -> member.listener() || member.id().isWitness())) {
             throw new MemberFaultException(
-                    MessageCode.GROUP_INVALID, "All configured voters are witnesses: nobody could sign.");
+                    MessageCode.GROUP_INVALID, "All configured voters are witnesses, so no member can sign.");
         }
         if (voters % 2 == 0 && !settings.allowEven()) {
             throw new MemberFaultException(
                     MessageCode.EVEN_CLUSTER,
-                    "A cluster of " + voters + " members tolerates no more failures than one of " + (voters - 1)
-                            + " and loses its majority more easily. Configure an odd number, or set allow_even ="
-                            + " true.");
+                    "A cluster of " + voters + " members tolerates no more failures than a cluster of " + (voters - 1)
+                            + ", and loses its majority more easily. Configure an odd number of members, or set "
+                            + "allow_even = true.");
         }
         return new GroupLayout(settings, self);
     }

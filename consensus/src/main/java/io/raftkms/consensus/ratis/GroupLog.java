@@ -253,7 +253,8 @@ public interface GroupLog {
                     division.getInfo().getCurrentTerm(),
                     division.getRaftLog().getNextIndex()));
             LOG.info(
-                    "no leader: this member now also votes for members that it missed; the voters are {}",
+                    "no leader: this member now also grants Raft votes to members that were added while"
+                            + " it was unreachable; the voters are {}",
                     newest.voters());
         }
 
@@ -282,7 +283,7 @@ public interface GroupLog {
                 update.setAccessible(true);
                 update.invoke(held, List.of(change));
             } catch (ReflectiveOperationException | RuntimeException e) {
-                throw new IOException("this Ratis does not take a membership: " + PlainCause.of(e), e);
+                throw new IOException("cannot set the membership in this version of Ratis: " + PlainCause.of(e), e);
             }
         }
     }

@@ -160,7 +160,7 @@ public final class KnownGroups {
         try {
             log.voteFor(newest);
         } catch (IOException e) {
-            LOG.warn("cannot vote for members that the log does not name: {}", e.getMessage());
+            LOG.warn("cannot grant Raft votes to members that are not in this member's log: {}", e.getMessage());
         }
     }
 

@@ -111,11 +111,11 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
             Path file = info.getFile().getPath();
             try {
                 if (Files.size(file) > SnapshotCodec.MAX_SNAPSHOT_BYTES) {
-                    throw damaged(file, "is too large for a snapshot", null);
+                    throw damaged(file, "is too large", null);
                 }
                 Snapshot snapshot = SnapshotCodec.decode(Files.readAllBytes(file));
                 if (snapshot.term() != info.getTerm() || snapshot.index() != info.getIndex()) {
-                    throw damaged(file, "holds the state at another entry than its name says", null);
+                    throw damaged(file, "ends at a different log entry than its file name says", null);
                 }
                 return snapshot;
             } catch (SnapshotFormatException | IOException e) {

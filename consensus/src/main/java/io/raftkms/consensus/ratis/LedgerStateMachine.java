@@ -52,18 +52,20 @@ import org.slf4j.LoggerFactory;
  * no decisions itself.
  *
  * <table>
- * <caption>What ends the process here</caption>
- * <tr><th>event<th>fault
- * <tr><td>entry of an unknown version or kind<td>{@link MessageCode#ENTRY_UNKNOWN}
- * <tr><td>entry contradicts watermark or run record<td>the fault that they report
- * <tr><td>the log is truncated below an entry that was applied, in this run or
- *     before<td>{@link MessageCode#WATERMARK_REGRESSION}
- * <tr><td>an installed snapshot ends before the last applied entry<td>{@link MessageCode#WATERMARK_REGRESSION}
- * <tr><td>anything else thrown while applying<td>{@link MessageCode#APPLY_FAILED}
- * <tr><td>snapshot unreadable<td>{@link MessageCode#SNAPSHOT_DAMAGED}
- * <tr><td>a snapshot or the log could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or {@link MessageCode#FILE_LIMIT}
- * <tr><td>the membership file could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or {@link MessageCode#FILE_LIMIT}
- * <tr><td>Ratis shuts itself down<td>{@link MessageCode#RAFT_CLOSED}, or {@link MessageCode#MEMBER_REMOVED}
+ *   <caption>What ends the process here</caption>
+ *   <tr><th>event<th>fault
+ *   <tr><td>entry of an unknown version or kind<td>{@link MessageCode#ENTRY_UNKNOWN}
+ *   <tr><td>entry contradicts watermark or run record<td>the fault that they report
+ *   <tr><td>the log is truncated below an entry that was applied, in this run or before
+ *       <td>{@link MessageCode#WATERMARK_REGRESSION}
+ *   <tr><td>an installed snapshot ends before the last applied entry<td>{@link MessageCode#WATERMARK_REGRESSION}
+ *   <tr><td>anything else thrown while applying<td>{@link MessageCode#APPLY_FAILED}
+ *   <tr><td>snapshot unreadable<td>{@link MessageCode#SNAPSHOT_DAMAGED}
+ *   <tr><td>a snapshot or the log could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or
+ *       {@link MessageCode#FILE_LIMIT}
+ *   <tr><td>the membership file could not be written<td>{@link MessageCode#DISK_WRITE_FAILED} or
+ *       {@link MessageCode#FILE_LIMIT}
+ *   <tr><td>Ratis shuts itself down<td>{@link MessageCode#RAFT_CLOSED}, or {@link MessageCode#MEMBER_REMOVED}
  * </table>
  */
 public final class LedgerStateMachine extends BaseStateMachine {
@@ -135,8 +137,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Ratis calls this on a follower just before it appends the entry. It holds the log's write lock, so another thread that
-     * reads the log from now on finds the entry.
+     * Ratis calls this on a follower just before it appends the entry. It holds the log's write lock, so another thread
+     * that reads the log from now on finds the entry.
      */
     @Override
     public TransactionContext startTransaction(LogEntryProto entry, RaftPeerRole role) {
@@ -224,7 +226,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
         if (snapshot.getIndex() < applied.getIndex()) {
             throw new MemberFaultException(
                     MessageCode.WATERMARK_REGRESSION,
-                    "The leader's snapshot ends at " + snapshot + ", while this member has applied " + applied + ". "
+                    "The leader's snapshot ends at " + snapshot + ", but this member has already applied " + applied
+                            + ". "
                             + KnownLog.OTHERS_RESTORED);
         }
     }
@@ -240,8 +243,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
     public CompletableFuture<Void> truncate(long index) {
         long applied = Math.max(getLastAppliedTermIndex().getIndex(), guard.lastIndexBeforeStart());
         if (index <= applied) {
-            String detail = "The leader's log differs from entry " + index + " on, while this member has applied up to"
-                    + " entry " + applied + ". " + KnownLog.OTHERS_RESTORED;
+            String detail = "The leader's log diverges at entry " + index
+                    + ", but this member has already applied the log up to entry " + applied + ". "
+                    + KnownLog.OTHERS_RESTORED;
             failStop.halt(MessageCode.WATERMARK_REGRESSION, detail, null);
             throw new IllegalStateException(detail);
         }

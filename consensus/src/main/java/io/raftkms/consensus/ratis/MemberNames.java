@@ -74,7 +74,7 @@ public final class MemberNames extends NameResolverProvider {
         MemberNameResolver(String authority, HostNames names, Args args) {
             this.authority = authority;
             this.target = HostPort.parse(authority)
-                    .orElseThrow(() -> new IllegalArgumentException("no host and port: " + authority));
+                    .orElseThrow(() -> new IllegalArgumentException("expected host:port, not " + authority));
             this.names = names;
             this.args = args;
         }

@@ -49,7 +49,8 @@ public record PortBinding(String purpose, String host, int port) {
             if (!alone || !address.getAddress().isLoopbackAddress()) {
                 throw inUse(e);
             }
-            LOG.info("{} port {} is taken; a cluster of one needs no fixed port and uses another one", purpose, port);
+            LOG.info("{} port {} is in use; using a free port instead, because a single-member cluster does not "
+                    + "need a fixed port", purpose, port);
             return new PortBinding(purpose, host, 0);
         }
     }
@@ -60,16 +61,17 @@ public record PortBinding(String purpose, String host, int port) {
         }
         return new MemberFaultException(
                 MessageCode.RAFT_START_FAILED,
-                "The " + purpose + " port " + port + " on " + host + " did not open.",
+                "The " + purpose + " port " + port + " on " + host + " could not be opened.",
                 cause);
     }
 
     private MemberFaultException inUse(Throwable cause) {
         return new MemberFaultException(
                 MessageCode.PORT_IN_USE,
-                "The " + purpose + " port " + port + " on " + host + " is taken by another process. Stop that process,"
-                        + " or give this member another " + purpose.toLowerCase(Locale.ROOT) + "_port in its"
-                        + " [[cluster.member]], on every member.",
+                "The " + purpose + " port " + port + " on " + host
+                        + " is in use by another process. Stop that process, or change "
+                        + purpose.toLowerCase(Locale.ROOT)
+                        + "_port in this member's [[cluster.member]] table, in raftkms.toml on every member.",
                 cause);
     }
 
@@ -77,7 +79,7 @@ public record PortBinding(String purpose, String host, int port) {
         return new MemberFaultException(
                 MessageCode.ADDRESS_UNUSABLE,
                 "The " + purpose + " port " + port + " cannot be bound on " + host + ": " + why
-                        + ". Write an address of this host as bind under [cluster] in raftkms.toml.",
+                        + ". In raftkms.toml, set bind under [cluster] to an address of this host.",
                 cause);
     }
 

@@ -233,7 +233,7 @@ public final class RaftConnections {
                 }
             }
             if (channels.isEmpty()) {
-                throw new IllegalStateException(client.getClass() + " has no channels that can be seen");
+                throw new IllegalStateException(client.getClass() + " has no ManagedChannel fields");
             }
             return channels;
         }

@@ -128,7 +128,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             try {
                 builder.sslContext(tls.forPort());
             } catch (SSLException e) {
-                throw new IllegalStateException("This Java cannot use the TLS material.", e);
+                throw new IllegalStateException("This Java runtime cannot use the TLS certificates or key.", e);
             }
             // gRPC calls the interceptor first that was added last.
             for (int last = checks.size() - 1; last >= 0; last--) {
@@ -201,7 +201,9 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                             && envelope.getReplyId().equals(self)
                     ? Optional.empty()
                     : Optional.of(
-                            Status.PERMISSION_DENIED.withDescription("not from its sender, or not to this member"));
+                            Status.PERMISSION_DENIED.withDescription(
+                                    "the message's sender is not the caller, or its recipient is not this "
+                                    + "member"));
         }
 
         /** Returns an empty envelope for a message that Raft does not send, so that the message is refused. */
@@ -274,7 +276,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             }
             return patience.allows(candidate)
                     ? Optional.empty()
-                    : Optional.of(Status.FAILED_PRECONDITION.withDescription("another candidate has its time"));
+                    : Optional.of(Status.FAILED_PRECONDITION.withDescription(
+                            "waiting for another candidate to finish its election"));
         }
     }
 
@@ -363,7 +366,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             if (!(message instanceof AppendEntriesRequestProto append) || append.getEntriesCount() == 0 || end()) {
                 return Optional.empty();
             }
-            LOG.warn("log entries were rejected: Raft, or the timer of this listener, was not ready in time");
+            LOG.warn("rejected log entries: timed out waiting for Raft to start or for this listener's election "
+                    + "timer to stop");
             return Optional.of(Status.UNAVAILABLE.withDescription("not ready for log entries yet"));
         }
 
@@ -427,11 +431,12 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
                 return Optional.empty();
             }
             LOG.warn(
-                    "rejected a snapshot of term {}: it has the membership from log entry {}, which is not the"
-                            + " newest",
+                    "rejected a snapshot of term {} with the membership from log entry {}: the term or "
+                            + "the membership is outdated",
                     install.getLeaderTerm(),
                     install.getLastRaftConfigurationLogEntryProto().getIndex());
-            return Optional.of(Status.FAILED_PRECONDITION.withDescription("an older term or membership"));
+            return Optional.of(Status.FAILED_PRECONDITION.withDescription(
+                    "the snapshot's term or membership is outdated"));
         }
 
         @Override

@@ -104,8 +104,9 @@ public final class RatisProperties {
     }
 
     /**
-     * A read sees everything that was committed before it. The lease lasts nine tenths of the shortest election timeout,
-     * from the time when the messages were sent that a majority has answered. Ratis ends it before leadership moves.
+     * A read sees everything that was committed before it. The lease lasts nine tenths of the shortest election
+     * timeout, from the time when the messages were sent that a majority has answered. Ratis ends it before leadership
+     * moves.
      */
     private static void reads(RaftProperties properties) {
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);

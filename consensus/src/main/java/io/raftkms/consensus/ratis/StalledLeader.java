@@ -7,20 +7,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that only this leader's disk holds up the cluster. Ratis commits an entry only when the leader has it on disk,
- * and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
+ * Notices that only this leader's disk holds up the cluster. Ratis commits an entry only when the leader has it on
+ * disk, and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
  *
- * <p>A stalled leader gives up by doing nothing: it sends no heartbeats, does not stand for election, and reports that it
- * hears no leader, which makes its links leave the validator nodes to other members. The others then elect a leader as if
- * this one had died. That needs no disk, no lock and no answer from anybody. It is safe because it only loses messages.
+ * <p>A stalled leader gives up by doing nothing: it sends no heartbeats, does not stand for election, and reports that
+ * it hears no leader, which makes its links leave the validator nodes to other members. The others then elect a leader
+ * as if this one had died. That needs no disk, no lock and no answer from anybody. It is safe because it only loses
+ * messages.
  *
  * <table>
- * <caption>When a stall begins and ends</caption>
- * <tr><td>for {@link #LIMIT}, this member has applied nothing because of its disk, although a majority of the voters
- *     without it wrote the next entry quickly<td>the stall begins
- * <tr><td>the other disks are slow too, or the other members are no majority<td>nothing: an election would not help
- * <tr><td>this member applies an entry, or its disk has done everything that it was asked<td>the stall ends. The member
- *     leads on if nobody was elected meanwhile
+ *   <caption>When a stall begins and ends</caption>
+ *   <tr><td>for {@link #LIMIT}, this member has applied nothing because of its disk, although a majority of the voters
+ *       without it wrote the next entry quickly<td>the stall begins
+ *   <tr><td>the other disks are slow too, or the other members are no majority<td>nothing: an election would not help
+ *   <tr><td>this member applies an entry, or its disk has done everything that it was asked<td>the stall ends. The
+ *       member leads on if nobody was elected meanwhile
  * </table>
  *
  * <p>{@link #run} needs a thread on which nothing waits for the disk.
@@ -95,11 +96,11 @@ public final class StalledLeader implements Runnable {
         }
         changed.run();
         if (before) {
-            LOG.info("the disk of the data directory responds again");
+            LOG.info("the disk of the data directory is responding again");
         } else {
             LOG.warn(
-                    "giving up leadership: the disk of the data directory has not responded for {} ms, and the other"
-                            + " members can sign without this one",
+                    "giving up leadership: the disk of the data directory has not responded for {} ms, "
+                            + "and the other members can sign without this member",
                     LIMIT.toMillis());
         }
     }

@@ -10,27 +10,28 @@ import java.util.Optional;
  * that matches decides; "h/r/s" is height, round and step.
  *
  * <table>
- * <caption>The rule</caption>
- * <tr><th>#<th>request against state<th>decision
- * <tr><td>1<td>key not enrolled on the chain<td>refuse: not enrolled
- * <tr><td>2<td>key sealed<td>refuse: sealed
- * <tr><td>3<td>key paused for the request's height, even if the same bytes were signed before<td>refuse: paused
- * <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and h/r/s (before version 4: in upstream's form)<td>refuse: malformed
- * <tr><td><td>In rows 5 to 7, an open {@link Guess} is not reused but reserved, after rows 11 and 12; anything else is
- *     refused: guessed<td>
- * <tr><td>5<td>h/r/s is reserved, same bytes<td>reuse
- * <tr><td>6<td>same h/r/s, a vote that differs only in its timestamp<td>reuse, with the stored timestamp
- * <tr><td>7<td>same h/r/s, anything else<td>refuse: conflict
- * <tr><td>8<td>height below the mark's<td>refuse: height regression
- * <tr><td>9<td>height of the mark, round below its round<td>refuse: round regression
- * <tr><td>10<td>height and round of the mark, step not above its step<td>refuse: step regression
- * <tr><td><td>In rows 8 to 10, the mark is the position of the highest open guess, if there is one<td>
- * <tr><td>11<td>above a mark that the chain has not confirmed yet (from version 3 on)<td>as {@link Doubt} says: reserve, or
- *     refuse: unconfirmed
- * <tr><td>12<td>more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing was signed yet on a new chain, more than {@value
- *     #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit, until the chain has
- *     confirmed the {@link Jump} (from version 4 on)
- * <tr><td>13<td>above the mark<td>reserve
+ *   <caption>The rule</caption>
+ *   <tr><th>#<th>request against state<th>decision
+ *   <tr><td>1<td>key not enrolled on the chain<td>refuse: not enrolled
+ *   <tr><td>2<td>key sealed<td>refuse: sealed
+ *   <tr><td>3<td>key paused for the request's height, even if the same bytes were signed before<td>refuse: paused
+ *   <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and h/r/s (before version 4: in
+ *       upstream's form)<td>refuse: malformed
+ *   <tr><td><td>In rows 5 to 7, an open {@link Guess} is not reused but reserved, after rows 11 and 12; anything else
+ *       is refused: guessed<td>
+ *   <tr><td>5<td>h/r/s is reserved, same bytes<td>reuse
+ *   <tr><td>6<td>same h/r/s, a vote that differs only in its timestamp<td>reuse, with the stored timestamp
+ *   <tr><td>7<td>same h/r/s, anything else<td>refuse: conflict
+ *   <tr><td>8<td>height below the mark's<td>refuse: height regression
+ *   <tr><td>9<td>height of the mark, round below its round<td>refuse: round regression
+ *   <tr><td>10<td>height and round of the mark, step not above its step<td>refuse: step regression
+ *   <tr><td><td>In rows 8 to 10, the mark is the position of the highest open guess, if there is one<td>
+ *   <tr><td>11<td>above a mark that the chain has not confirmed yet (from version 3 on)<td>as {@link Doubt} says:
+ *       reserve, or refuse: unconfirmed
+ *   <tr><td>12<td>more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing was signed yet on a new
+ *       chain, more than {@value #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit,
+ *       until the chain has confirmed the {@link Jump} (from version 4 on)
+ *   <tr><td>13<td>above the mark<td>reserve
  * </table>
  *
  * <p>Rows 5 to 7 come before the comparison with the mark, because after a lowering there may be reservations above the
@@ -59,7 +60,7 @@ public final class DoubleSignRule {
      */
     public static Decision decide(int version, Optional<KeyState> state, Reservation request) {
         if (!KnownVersions.includes(version)) {
-            throw new IllegalArgumentException("no rule of version " + version);
+            throw new IllegalArgumentException("unknown rule version " + version);
         }
         return state.map(key -> decide(version, key, request))
                 .orElseGet(() -> new Decision.Refuse(RefusalReason.NOT_ENROLLED, HeightRoundStep.ZERO));

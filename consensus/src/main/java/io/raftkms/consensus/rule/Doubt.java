@@ -6,22 +6,22 @@ import java.util.Objects;
 
 /**
  * Says that a mark is unconfirmed: it came from a person or a file. If such a mark is too low, the key has signed above
- * it elsewhere and must not sign there again. The mark is confirmed once it is known where the chain is: by the {@link
- * NodeEvidence} of the validator node's requests or, from version 4 on, by a confirm command that reports what the leader
- * has read from the chain.
+ * it elsewhere and must not sign there again. The mark is confirmed once it is known where the chain is: by the
+ * {@link NodeEvidence} of the validator node's requests or, from version 4 on, by a confirm command that reports what
+ * the leader has read from the chain.
  *
  * <table>
- * <caption>A request above an unconfirmed mark; the first row that matches decides</caption>
- * <tr><th>request<th>decision<th>the mark afterwards
- * <tr><td>any, with {@link MarkTrust#WITHOUT_FILE}<td>refuse<td>unconfirmed
- * <tr><td>a prevote for a block, after precommits for blocks at the two heights below, all over one connection<td>as for a
- *     confirmed mark at the end of the height below<td>confirmed
- * <tr><td>more than one height above the mark, or {@code Trust.NONE}<td>refuse<td>unconfirmed
- * <tr><td>a proposal, or a vote for a block<td>reserve<td>unconfirmed
- * <tr><td>a vote for nil at a height at which a vote for a block was reserved<td>reserve<td>unconfirmed
- * <tr><td>a vote for nil, {@code Trust.WAITING_CHAIN}, and at most one height above the first mark or above such a vote
- *     for a block<td>reserve<td>unconfirmed
- * <tr><td>any other vote for nil<td>refuse<td>unconfirmed
+ *   <caption>A request above an unconfirmed mark; the first row that matches decides</caption>
+ *   <tr><th>request<th>decision<th>the mark afterwards
+ *   <tr><td>any, with {@link MarkTrust#WITHOUT_FILE}<td>refuse<td>unconfirmed
+ *   <tr><td>a prevote for a block, after precommits for blocks at the two heights below, all over one connection
+ *       <td>as for a confirmed mark at the end of the height below<td>confirmed
+ *   <tr><td>more than one height above the mark, or {@code Trust.NONE}<td>refuse<td>unconfirmed
+ *   <tr><td>a proposal, or a vote for a block<td>reserve<td>unconfirmed
+ *   <tr><td>a vote for nil at a height at which a vote for a block was reserved<td>reserve<td>unconfirmed
+ *   <tr><td>a vote for nil, {@code Trust.WAITING_CHAIN}, and at most one height above the first mark or above such a
+ *       vote for a block<td>reserve<td>unconfirmed
+ *   <tr><td>any other vote for nil<td>refuse<td>unconfirmed
  * </table>
  *
  * <p>The rows that reserve are for chains that cannot go on without this validator: two precommits in a row would never
@@ -40,7 +40,7 @@ public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHei
         Objects.requireNonNull(trust, "trust");
         Objects.requireNonNull(seen, "seen");
         if (since < 0 || firstHeight < 0 || votedHeight < 0) {
-            throw new IllegalArgumentException("heights and log indexes are not negative");
+            throw new IllegalArgumentException("heights and log indexes must not be negative");
         }
     }
 

@@ -21,7 +21,8 @@ public sealed interface Enrolment {
     record NewChain(long initialHeight) implements Enrolment {
         public NewChain {
             if (initialHeight < 1) {
-                throw new IllegalArgumentException("a chain's initial height is 1 or more, not " + initialHeight);
+                throw new IllegalArgumentException(
+                        "the initial height of a chain must be at least 1, not " + initialHeight);
             }
         }
 
@@ -47,7 +48,7 @@ public sealed interface Enrolment {
         public Floor {
             Objects.requireNonNull(signBytes, "signBytes");
             if (at.height() < 1) {
-                throw new IllegalArgumentException("a floor is at height 1 or more, not " + at);
+                throw new IllegalArgumentException("the height of a floor must be at least 1, not " + at);
             }
             // This also limits the length.
             signBytes.ifPresent(bytes -> new Reservation(at, bytes));

@@ -4,11 +4,11 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
 /**
- * A reservation that a member made before the validator node asked for it, because it expects that the node will ask for
- * these bytes. The mark stays where it is.
+ * A reservation that a member made before the validator node asked for it, because it expects that the node will ask
+ * for these bytes. The mark stays where it is.
  *
- * <p>While a guess is open, only the run that made it may sign the bytes without another log entry, and only that run may
- * return the guess. It does so when the node asks for other bytes, and never signs the guessed ones afterwards. For
+ * <p>While a guess is open, only the run that made it may sign the bytes without another log entry, and only that run
+ * may return the guess. It does so when the node asks for other bytes, and never signs the guessed ones afterwards. For
  * everybody else, the guessed bytes count as signed.
  *
  * @param at the guessed position
@@ -26,7 +26,7 @@ public record Guess(HeightRoundStep at, String member, long run, long number) {
         Objects.requireNonNull(at, "at");
         if (member.isEmpty() || member.length() > MAX_MEMBER_CHARACTERS) {
             throw new IllegalArgumentException(
-                    "a member id has 1-" + MAX_MEMBER_CHARACTERS + " characters, not " + member.length());
+                    "a member id must have 1-" + MAX_MEMBER_CHARACTERS + " characters, not " + member.length());
         }
     }
 }

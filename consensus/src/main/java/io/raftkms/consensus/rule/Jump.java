@@ -17,7 +17,7 @@ public record Jump(long since, long height, NodeEvidence seen) {
     public Jump {
         Objects.requireNonNull(seen, "seen");
         if (since < 1 || height < 1) {
-            throw new IllegalArgumentException("a jump has a log index and a height of 1 or more");
+            throw new IllegalArgumentException("the log index and the height of a jump must be at least 1");
         }
     }
 }

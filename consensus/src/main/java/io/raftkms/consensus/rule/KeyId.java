@@ -22,7 +22,7 @@ public record KeyId(String chainId, ConsensusPublicKey publicKey) implements Com
     public KeyId {
         requireChainId(chainId);
         if (publicKey == null) {
-            throw new IllegalArgumentException("a mark belongs to a public key");
+            throw new IllegalArgumentException("the public key is missing");
         }
     }
 
@@ -30,7 +30,7 @@ public record KeyId(String chainId, ConsensusPublicKey publicKey) implements Com
     public static void requireChainId(String chainId) {
         if (chainId.isEmpty() || chainId.length() > MAX_CHAIN_ID_CHARACTERS) {
             throw new IllegalArgumentException(
-                    "chain id has 1-" + MAX_CHAIN_ID_CHARACTERS + " characters, not " + chainId.length());
+                    "chain id must have 1-" + MAX_CHAIN_ID_CHARACTERS + " characters, not " + chainId.length());
         }
         // The log would store a lone surrogate as a question mark, so two chains could get the same id.
         if (!StandardCharsets.UTF_8.newEncoder().canEncode(chainId)) {

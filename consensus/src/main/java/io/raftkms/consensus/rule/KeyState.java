@@ -47,7 +47,7 @@ public record KeyState(
         Objects.requireNonNull(pause, "pause");
         Objects.requireNonNull(lowering, "lowering");
         if (doubt.isPresent() && jump.isPresent()) {
-            throw new IllegalArgumentException("an unconfirmed mark has no jump");
+            throw new IllegalArgumentException("an unconfirmed mark cannot have a jump");
         }
         guesses = List.copyOf(guesses);
         if (horizon.compareTo(mark) > 0) {
@@ -59,17 +59,20 @@ public record KeyState(
         }
         // Otherwise the next reservation would push out one that is still binding.
         if (recent.full() && recent.lowest().compareTo(mark) > 0) {
-            throw new IllegalArgumentException("no reservation at or below the mark " + mark + " is left to forget");
+            throw new IllegalArgumentException(
+                    "the list of reservations is full, and no reservation at or below the mark " + mark
+                            + " is left to evict");
         }
         HeightRoundStep before = mark;
         for (Guess guess : guesses) {
             if (guess.at().compareTo(before) <= 0 || recent.at(guess.at()).isEmpty()) {
-                throw new IllegalArgumentException("guesses ascend above the mark " + mark + ", each with its bytes");
+                throw new IllegalArgumentException("guesses must be in ascending order above the mark " + mark
+                        + ", and each guess must have a reservation");
             }
             before = guess.at();
         }
         if (guesses.size() > Guess.MOST_OPEN) {
-            throw new IllegalArgumentException("at most " + Guess.MOST_OPEN + " guesses are open");
+            throw new IllegalArgumentException("at most " + Guess.MOST_OPEN + " guesses can be open");
         }
     }
 
@@ -268,8 +271,8 @@ public record KeyState(
     }
 
     /**
-     * The state after lowering the mark. The reservations stay binding, unless they are forgotten. Guesses always stay, as
-     * reservations: the run that made them may sign them before it knows that the mark was lowered.
+     * The state after lowering the mark. The reservations stay binding, unless they are forgotten. Guesses always stay,
+     * as reservations: the run that made them may sign them before it knows that the mark was lowered.
      *
      * @throws IllegalArgumentException if a position could then be signed again whose signed bytes are not known
      */
@@ -336,8 +339,8 @@ public record KeyState(
     }
 
     /**
-     * The state after a pause has ended at this log index. Another signer may have had the key during the pause, so nothing
-     * counts that was learned about the chain before.
+     * The state after a pause has ended at this log index. Another signer may have had the key during the pause, so
+     * nothing counts that was learned about the chain before.
      */
     public KeyState withoutEvidence(long index) {
         return with(doubt.map(one -> one.renewed(index)), Optional.empty());

@@ -8,12 +8,14 @@ import io.raftkms.protocol.signbytes.CanonicalMessage;
  * class, so the versions must not be constants, which the compiler would copy into other classes.
  *
  * <table>
- * <caption>Versions</caption>
- * <tr><th>version<th>{@link DoubleSignRule}<th>kinds of commands<th>types of keys
- * <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
- * <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
- * <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as version 2
- * <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks<td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
+ *   <caption>Versions</caption>
+ *   <tr><th>version<th>{@link DoubleSignRule}<th>kinds of commands<th>types of keys
+ *   <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
+ *   <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
+ *   <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as
+ *       version 2
+ *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks
+ *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
  * </table>
  */
 public final class KnownVersions {

@@ -18,10 +18,10 @@ public record Lowering(long index, HeightRoundStep from, HeightRoundStep to, boo
 
     public Lowering {
         if (index < 1) {
-            throw new IllegalArgumentException("a lowering stands in the log at index 1 or more, not " + index);
+            throw new IllegalArgumentException("the log index of a lowering must be at least 1, not " + index);
         }
         if (to.compareTo(from) >= 0) {
-            throw new IllegalArgumentException("a lowering goes down, not from " + from + " to " + to);
+            throw new IllegalArgumentException("cannot lower a mark from " + from + " to " + to);
         }
         requireReason(reason);
     }
@@ -30,14 +30,14 @@ public record Lowering(long index, HeightRoundStep from, HeightRoundStep to, boo
     public static void requireReason(String reason) {
         if (reason.isBlank() || reason.length() > MAX_REASON_CHARACTERS) {
             throw new IllegalArgumentException(
-                    "the reason has 1-" + MAX_REASON_CHARACTERS + " characters, not " + reason.length());
+                    "the reason must have 1-" + MAX_REASON_CHARACTERS + " characters, not " + reason.length());
         }
         boolean oneLine = StandardCharsets.UTF_8.newEncoder().canEncode(reason);
         for (int i = 0; i < reason.length(); i++) {
             oneLine &= !Character.isISOControl(reason.charAt(i));
         }
         if (!oneLine) {
-            throw new IllegalArgumentException("the reason is one line of valid Unicode");
+            throw new IllegalArgumentException("the reason must be a single line of valid Unicode");
         }
     }
 }

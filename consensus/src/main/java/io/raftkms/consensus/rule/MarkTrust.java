@@ -9,8 +9,8 @@ public enum MarkTrust {
     /** Votes for nil too: the chain is new, or an operator says that it is halted and waits for this validator. */
     WAITING_CHAIN(3),
     /**
-     * Nothing, and neither the node's requests nor an operator's word change that: the key was taken over without a state
-     * file. It lasts until a confirm command, or until such a file is imported. From version 4 on.
+     * Nothing, and neither the node's requests nor an operator's word change that: the key was taken over without a
+     * state file. It lasts until a confirm command, or until such a file is imported. From version 4 on.
      */
     WITHOUT_FILE(4);
 
@@ -44,6 +44,6 @@ public enum MarkTrust {
                 return trust;
             }
         }
-        throw new IllegalArgumentException("no trust in a mark has number " + Integer.toUnsignedString(number));
+        throw new IllegalArgumentException("unknown mark trust level " + Integer.toUnsignedString(number));
     }
 }

@@ -6,10 +6,10 @@ import io.raftkms.protocol.signbytes.Step;
  * What the requests of a validator node have shown about the height of its chain.
  *
  * <p>A node asks for a precommit for a block only if it has seen two thirds of the prevotes for that block, and other
- * nodes send those only at the height that the chain is deciding. A node that was restored with its disk can still repeat
- * one such request from its own records, and one from the records of a restored neighbour. So the evidence is complete
- * only with the prevote for a block that follows precommits for blocks at the two heights below it, all over one
- * connection.
+ * nodes send those only at the height that the chain is deciding. A node that was restored with its disk can still
+ * repeat one such request from its own records, and one from the records of a restored neighbour. So the evidence is
+ * complete only with the prevote for a block that follows precommits for blocks at the two heights below it, all over
+ * one connection.
  *
  * @param height the height of the last precommit for a block, signed or refused; 0 for none
  * @param connection the connection over which that precommit came; 0 if it is not known
@@ -21,10 +21,10 @@ public record NodeEvidence(long height, long connection, boolean inRow) {
 
     public NodeEvidence {
         if (height < 0) {
-            throw new IllegalArgumentException("heights are not negative");
+            throw new IllegalArgumentException("the height must not be negative");
         }
         if (height == 0 && (connection != 0 || inRow)) {
-            throw new IllegalArgumentException("a connection without a precommit");
+            throw new IllegalArgumentException("node evidence must be empty if no precommit was seen");
         }
     }
 

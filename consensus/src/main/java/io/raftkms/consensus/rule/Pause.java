@@ -11,7 +11,8 @@ import java.util.OptionalLong;
 public record Pause(OptionalLong fromHeight, boolean copiedKey) {
     public Pause {
         if (fromHeight.isPresent() && fromHeight.getAsLong() < 1) {
-            throw new IllegalArgumentException("a pause begins at height 1 or more, not " + fromHeight.getAsLong());
+            throw new IllegalArgumentException(
+                    "the first height of a pause must be at least 1, not " + fromHeight.getAsLong());
         }
     }
 

@@ -21,12 +21,13 @@ public record RecentReservations(List<Reservation> ascending) {
         ascending = List.copyOf(ascending);
         if (ascending.size() > CAPACITY) {
             throw new IllegalArgumentException(
-                    "at most " + CAPACITY + " reservations are kept, not " + ascending.size());
+                    "at most " + CAPACITY + " reservations can be kept, not " + ascending.size());
         }
         for (int i = 1; i < ascending.size(); i++) {
             HeightRoundStep before = ascending.get(i - 1).at();
             if (before.compareTo(ascending.get(i).at()) >= 0) {
-                throw new IllegalArgumentException("reservations ascend, one a position: after " + before + " came "
+                throw new IllegalArgumentException(
+                        "reservations must be in strictly ascending order, but " + before + " is followed by "
                         + ascending.get(i).at());
             }
         }
@@ -70,10 +71,10 @@ public record RecentReservations(List<Reservation> ascending) {
     }
 
     /**
-     * Adds a reservation, to which the mark has just moved, or a guess above the mark. If there are too many, the lowest
-     * one is dropped. That one is never above the mark: {@link KeyState} always keeps one at or below it, and after a
-     * lowering, guesses are made only when no other reservation is left above it. So everything that was dropped is at or
-     * below the mark, and below everything that is kept.
+     * Adds a reservation, to which the mark has just moved, or a guess above the mark. If there are too many, the
+     * lowest one is dropped. That one is never above the mark: {@link KeyState} always keeps one at or below it, and
+     * after a lowering, guesses are made only when no other reservation is left above it. So everything that was
+     * dropped is at or below the mark, and below everything that is kept.
      *
      * @throws IllegalArgumentException if the position already has a reservation, because its bytes must never change
      */

@@ -46,6 +46,6 @@ public enum RefusalReason {
                 return reason;
             }
         }
-        throw new IllegalArgumentException("no refusal reason " + number);
+        throw new IllegalArgumentException("unknown refusal reason " + number);
     }
 }

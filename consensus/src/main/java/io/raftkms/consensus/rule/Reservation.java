@@ -22,7 +22,7 @@ public record Reservation(HeightRoundStep at, ByteString signBytes) {
         Objects.requireNonNull(at, "at");
         if (signBytes.isEmpty() || signBytes.size() > MAX_SIGN_BYTES) {
             throw new IllegalArgumentException(
-                    "sign bytes are 1-" + MAX_SIGN_BYTES + " bytes long, not " + signBytes.size());
+                    "sign bytes must be 1-" + MAX_SIGN_BYTES + " bytes long, not " + signBytes.size());
         }
     }
 

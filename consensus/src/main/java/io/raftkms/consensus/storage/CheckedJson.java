@@ -66,7 +66,7 @@ public final class CheckedJson {
         try {
             return (WRITER.writeValueAsString(fields) + "\n").getBytes(StandardCharsets.UTF_8);
         } catch (JsonProcessingException e) {
-            throw new IllegalStateException("a tree of plain values is always writable", e);
+            throw new IllegalStateException("cannot serialize the JSON tree", e);
         }
     }
 
@@ -93,12 +93,12 @@ public final class CheckedJson {
         /** The nested objects of an object field, by name. */
         Map<String, Fields> objects(String name) throws DamagedFileException {
             if (!(node.path(name) instanceof ObjectNode parent)) {
-                throw new DamagedFileException("it has no object " + name);
+                throw new DamagedFileException("missing or invalid object field " + name);
             }
             Map<String, Fields> objects = new TreeMap<>();
             for (Map.Entry<String, JsonNode> field : parent.properties()) {
                 if (!(field.getValue() instanceof ObjectNode object)) {
-                    throw new DamagedFileException("it has no object " + field.getKey());
+                    throw new DamagedFileException("missing or invalid object field " + field.getKey());
                 }
                 objects.put(field.getKey(), new Fields(object));
             }
@@ -108,7 +108,7 @@ public final class CheckedJson {
         String text(String name) throws DamagedFileException {
             JsonNode value = node.path(name);
             if (!value.isTextual()) {
-                throw new DamagedFileException("it has no text " + name);
+                throw new DamagedFileException("missing or invalid string field " + name);
             }
             return value.textValue();
         }
@@ -117,7 +117,7 @@ public final class CheckedJson {
         long number(String name) throws DamagedFileException {
             JsonNode value = node.path(name);
             if (!value.canConvertToLong() || !value.isIntegralNumber() || value.longValue() < 0) {
-                throw new DamagedFileException("it has no number " + name);
+                throw new DamagedFileException("missing or invalid number field " + name);
             }
             return value.longValue();
         }
@@ -125,7 +125,7 @@ public final class CheckedJson {
         boolean bool(String name) throws DamagedFileException {
             JsonNode value = node.path(name);
             if (!value.isBoolean()) {
-                throw new DamagedFileException("it has no true or false " + name);
+                throw new DamagedFileException("missing or invalid boolean field " + name);
             }
             return value.booleanValue();
         }
@@ -160,7 +160,7 @@ public final class CheckedJson {
         private static final long serialVersionUID = 1L;
 
         UnknownFormatException(long found, long known) {
-            super("it has format " + found + ", this version of raftkms knows only " + known);
+            super("it has format " + found + ", but this version of raftkms supports only " + known);
         }
 
         UnknownFormatException(String reason, Throwable cause) {
@@ -175,7 +175,8 @@ public final class CheckedJson {
         MemberFaultException refusal(String what, Path file) {
             return new MemberFaultException(
                     MessageCode.FORMAT_VERSION_UNKNOWN,
-                    "The " + what + " " + file + " was written by another version of raftkms: " + getMessage() + ". "
+                    "The " + what + " " + file + " was written by a different version of raftkms: " + getMessage()
+                            + ". "
                             + Remedy.NEWER_PROGRAM,
                     this);
         }

@@ -113,8 +113,8 @@ public record DataDirectory(Path root) {
             throw new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
                     "There is no data directory " + root
-                            + ". If a volume is not mounted or the path is wrong, fix that."
-                            + " Only init creates the directory, for a new member; start never does.");
+                            + ". If a volume is not mounted or the path is wrong, fix that. The directory is "
+                            + "created only when a new member is initialized, never by raftkms start.");
         }
         try {
             return DataLock.take(this);

@@ -58,7 +58,7 @@ public final class DirectoryWatch implements Runnable {
     private void check(Path path, Object before) {
         try {
             if (!key(path).equals(before)) {
-                halt(gone(path, "another one is in its place"), null);
+                halt(gone(path, "it has been replaced"), null);
             }
         } catch (IOException e) {
             halt(gone(path, DiskFault.reason(e)), e);
@@ -77,6 +77,6 @@ public final class DirectoryWatch implements Runnable {
 
     static String gone(Path path, String what) {
         return path + " is not the directory that this member started with: " + what
-                + ". What Raft has written since may be lost. " + Remedy.MOUNT_OR_REPLACE;
+                + ". Data that Raft has written in the meantime may be lost. " + Remedy.MOUNT_OR_REPLACE;
     }
 }

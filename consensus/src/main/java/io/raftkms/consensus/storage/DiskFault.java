@@ -42,7 +42,7 @@ public final class DiskFault {
         if (cause instanceof AccessDeniedException) {
             return new MemberFaultException(
                     MessageCode.DATA_DIRECTORY_UNUSABLE,
-                    "No permission for " + cause.getMessage() + ". " + Remedy.ACCESS,
+                    "Permission denied for " + cause.getMessage() + ". " + Remedy.ACCESS,
                     cause);
         }
         return new MemberFaultException(
@@ -93,7 +93,7 @@ public final class DiskFault {
             return "Cannot open " + file + ": " + reason(cause) + ". " + Remedy.DESCRIPTORS;
         }
         return "Cannot write or fsync " + file + ": " + reason(cause)
-                + ". The member stops, because it is unknown what the disk holds. " + Remedy.DISK;
+                + ". The member exits because the state of the disk is unknown. " + Remedy.DISK;
     }
 
     /** Instructions for operators, appended to the message when a member refuses its own files. */
@@ -105,25 +105,27 @@ public final class DiskFault {
 
         /** For cases in which the directory may simply be the wrong one; replacing the member is the last resort. */
         static final String MOUNT_OR_REPLACE =
-                "If a volume is not mounted or the path is wrong, fix that. Otherwise: " + REPLACE;
+                "If a volume is not mounted or the path is wrong, fix that. Otherwise, this member "
+                        + "cannot run again. " + REPLACE;
 
         /** The state is valid, but the program is too old for it. */
         static final String NEWER_PROGRAM =
-                "Install the version of raftkms that wrote it, or a newer one, and start the member again.";
+                "Install the version of raftkms that wrote the file, or a newer version, and start the "
+                        + "member again.";
 
         /** The problem is in the environment, not in the state. */
         static final String ACCESS =
-                "The directory must belong to the user that runs raftkms, on a local file system that is writable and"
-                        + " supports locks.";
+                "The directory must be owned by the user that runs raftkms. It must be on a local file "
+                        + "system that is writable and supports locks.";
 
         static final String DISK =
-                "If the disk is full, free space, then start the member. After an input/output error, replace the disk and"
-                        + " the member.";
+                "If the disk is full, free some space and start the member again. After an input/output"
+                        + " error, replace the disk and the member.";
 
         /** The process has too many open files; connections count as files too. */
         static final String DESCRIPTORS =
-                "Raise the limit of open files (LimitNOFILE in a systemd unit, ulimit -n in a shell), or find out who opens"
-                        + " so many connections to this member.";
+                "Raise the limit on open files (LimitNOFILE in a systemd unit, ulimit -n in a shell), "
+                        + "or find out what is opening so many connections to this member.";
 
         private Remedy() {}
     }

@@ -34,7 +34,9 @@ public final class DurableFiles {
         forceDirectory(file.toAbsolutePath().getParent());
     }
 
-    /** As {@link #replace}, but the old file can return until {@link #forceDirectory}, which several files can share. */
+    /**
+     * As {@link #replace}, but the old file can return until {@link #forceDirectory}, which several files can share.
+     */
     public static void replaceUnforced(Path file, byte[] content) throws IOException {
         Path temporary = temporary(file);
         try (FileOutputStream out = open(temporary)) {

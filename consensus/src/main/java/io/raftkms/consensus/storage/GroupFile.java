@@ -139,8 +139,9 @@ public final class GroupFile {
         if (begun && !Files.exists(files.configurationFile())) {
             throw new MemberFaultException(
                     MessageCode.RAFT_GROUP_FILE_DAMAGED,
-                    "The membership file " + files.configurationFile() + " is missing, although there is a snapshot or"
-                            + " the log lacks its first entries: the members of the cluster are unknown here. "
+                    "The membership file " + files.configurationFile()
+                            + " is missing. The log may no longer contain the membership, because there is a "
+                            + "snapshot or the first entries were purged. "
                             + Remedy.REPLACE);
         }
     }
@@ -167,7 +168,8 @@ public final class GroupFile {
         return new MemberFaultException(
                 MessageCode.RAFT_GROUP_FILE_DAMAGED,
                 "The membership file " + file
-                        + " does not list the members of a Raft group, and no other file here reliably does. "
+                        + " does not contain a valid membership, and the membership cannot be recovered reliably "
+                        + "from other files. "
                         + Remedy.REPLACE,
                 cause);
     }

@@ -29,7 +29,8 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
 
     public Identity {
         if (!clusterId.matches("[!-~]{1,64}")) {
-            throw new IllegalArgumentException("cluster id is 1-64 printable characters, not " + clusterId);
+            throw new IllegalArgumentException(
+                    "cluster id must be 1-64 printable ASCII characters without spaces, not " + clusterId);
         }
     }
 
@@ -55,7 +56,9 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
         } catch (NoSuchFileException e) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_MISSING,
-                    "There is no identity at " + file + ". Only init creates one, for a new member; start never does. "
+                    "There is no identity file at " + file
+                            + ". The file is created only when a new member is initialized, never by raftkms "
+                            + "start. "
                             + Remedy.MOUNT_OR_REPLACE,
                     e);
         } catch (UnknownFormatException e) {
@@ -78,19 +81,21 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
     public void require(DataDirectory directory, String configuredCluster, MemberId configuredMember)
             throws MemberFaultException {
         if (!clusterId.equals(configuredCluster)) {
-            throw mismatch(directory, "a member of another cluster: " + clusterId, "cluster " + configuredCluster);
+            throw mismatch(directory, "a member of a different cluster: " + clusterId, "cluster " + configuredCluster);
         }
         if (!member.equals(configuredMember)) {
-            throw mismatch(directory, "another member: " + member, "member " + configuredMember);
+            throw mismatch(directory, "a different member: " + member, "member " + configuredMember);
         }
     }
 
     private static MemberFaultException mismatch(DataDirectory directory, String found, String configured) {
         return new MemberFaultException(
                 MessageCode.IDENTITY_MISMATCH,
-                "The identity " + directory.identity() + " belongs to " + found + ", but the configuration belongs to "
-                        + configured + ". Use the matching configuration and data directory; never run a data directory"
-                        + " that was copied from another member.");
+                "The identity file " + directory.identity() + " belongs to " + found
+                        + ", but the configuration belongs to "
+                        + configured
+                        + ". Use a configuration and a data directory that belong together. Never use a data "
+                        + "directory that was copied from another member.");
     }
 
     private byte[] encode() {

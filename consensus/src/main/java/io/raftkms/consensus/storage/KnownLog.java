@@ -12,9 +12,10 @@ import java.util.TreeMap;
  */
 public final class KnownLog {
     /** The text for operators when a majority of the members lost entries that this member still knows. */
-    public static final String OTHERS_RESTORED = "The other members have an older log than this one: they were"
-            + " restored. Never restore a member. Stop all of them and find out which ones were restored; this member"
-            + " has the newest state.";
+    public static final String OTHERS_RESTORED =
+            "The other members have an older log than this member, which means that they were restored from a "
+            + "copy. Never restore a member. Stop all members and find out which of them were restored. This "
+            + "member has the newest state.";
 
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
@@ -46,7 +47,7 @@ public final class KnownLog {
     private static MemberFaultException otherLog(LogPosition entry, Map.Entry<Long, Long> known) {
         return new MemberFaultException(
                 MessageCode.WATERMARK_REGRESSION,
-                "The cluster's log has entry " + entry + ", but this member has already applied entry "
+                "The cluster's log contains entry " + entry + ", but this member has already applied entry "
                         + new LogPosition(known.getValue(), known.getKey()) + ": the two logs differ. "
                         + OTHERS_RESTORED);
     }

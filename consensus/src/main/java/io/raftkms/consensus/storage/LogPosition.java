@@ -11,7 +11,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
     public LogPosition {
         if (term < 0 || index < 0) {
-            throw new IllegalArgumentException("term and index are not negative: " + term + "/" + index);
+            throw new IllegalArgumentException("term and index must not be negative: " + term + "/" + index);
         }
     }
 

@@ -67,9 +67,9 @@ public record LogScan(
      * Reads and checks all files.
      *
      * @param wanted the entries whose terms {@link #requireReached} will need
-     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_DAMAGED}, {@link MessageCode#RAFT_LOG_TORN}, {@link
-     *     MessageCode#SNAPSHOT_DAMAGED}, {@link MessageCode#RAFT_GROUP_FILE_DAMAGED}, {@link MessageCode#VOTE_FILE_DAMAGED}, {@link
-     *     MessageCode#VOTE_FILE_OLD}
+     * @throws MemberFaultException {@link MessageCode#RAFT_LOG_DAMAGED}, {@link MessageCode#RAFT_LOG_TORN},
+     *     {@link MessageCode#SNAPSHOT_DAMAGED}, {@link MessageCode#RAFT_GROUP_FILE_DAMAGED},
+     *     {@link MessageCode#VOTE_FILE_DAMAGED}, {@link MessageCode#VOTE_FILE_OLD}
      */
     static LogScan of(RaftFiles files, int maxRecordBytes, Collection<LogPosition> wanted) throws MemberFaultException {
         try {
@@ -112,7 +112,7 @@ public record LogScan(
         }
         LogPosition last = new LogPosition(read.term(), read.index());
         if (!last.equals(snapshot.last())) {
-            throw snapshotDamaged(snapshot, "it ends at " + last + ", its name says " + snapshot.last(), null);
+            throw snapshotDamaged(snapshot, "it ends at " + last + ", but its file name says " + snapshot.last(), null);
         }
         return read;
     }
@@ -180,8 +180,8 @@ public record LogScan(
     private static MemberFaultException voteDamaged(RaftFiles files, String what, Exception cause) {
         return new MemberFaultException(
                 MessageCode.VOTE_FILE_DAMAGED,
-                "The vote file " + files.voteFile() + " " + what
-                        + ", so this member may have cast a vote that it no longer knows of. " + Remedy.REPLACE,
+                "The Raft vote file " + files.voteFile() + " " + what
+                        + ". This member may have lost the record of a Raft vote that it cast. " + Remedy.REPLACE,
                 cause);
     }
 
@@ -194,8 +194,9 @@ public record LogScan(
             throw new MemberFaultException(
                     MessageCode.SNAPSHOT_DAMAGED,
                     "The newest snapshot in " + files.snapshotDirectory() + " ends at " + snapshot.get()
-                            + ", but the log beside it has term " + term
-                            + " there: one of them belongs to another member. " + Remedy.REPLACE);
+                            + ", but the log has term " + term
+                            + " at that index. Either the snapshot or the log belongs to a different member. "
+                            + Remedy.REPLACE);
         }
     }
 
@@ -206,9 +207,9 @@ public record LogScan(
         if (voteTerm < logTerm) {
             throw new MemberFaultException(
                     MessageCode.VOTE_FILE_OLD,
-                    "The vote file " + files.voteFile() + " has term " + voteTerm
-                            + ", but the log beside it reaches term " + logTerm
-                            + ": it is an older copy, and later votes are lost. " + Remedy.REPLACE);
+                    "The Raft vote file " + files.voteFile() + " has term " + voteTerm
+                            + ", but the log reaches term " + logTerm
+                            + ". The file is an older copy, and later Raft votes are lost. " + Remedy.REPLACE);
         }
     }
 
@@ -231,7 +232,7 @@ public record LogScan(
                     "has term "
                             + (logTerm != null
                                     ? logTerm
-                                    : snapshot.map(LogPosition::term).orElse(0L)) + " there");
+                                    : snapshot.map(LogPosition::term).orElse(0L)) + " at the applied index");
         }
     }
 
@@ -245,7 +246,7 @@ public record LogScan(
                 MessageCode.RAFT_LOG_LOST,
                 "The Raft data in " + files.groupDirectory() + " " + found + ", but " + recordedIn
                         + " says that this member has applied entry " + applied
-                        + ": the directory was lost or replaced by an older copy. " + Remedy.MOUNT_OR_REPLACE);
+                        + ". The directory was lost or replaced by an older copy. " + Remedy.MOUNT_OR_REPLACE);
     }
 
     /**
@@ -296,7 +297,7 @@ public record LogScan(
                         null,
                         this::accept);
                 if (segment.open() && !zerosFrom(end)) {
-                    throw torn("the file ends within a record", null);
+                    throw torn("the file ends in the middle of a record", null);
                 }
             } catch (IOException | IllegalStateException e) {
                 throw damagedOrTorn(e);
@@ -314,7 +315,8 @@ public record LogScan(
             LogPosition position = new LogPosition(entry.getTerm(), entry.getIndex());
             long expected = last.map(l -> l.index() + 1).orElse(segment.start());
             if (position.index() != expected || last.stream().anyMatch(l -> l.term() > position.term())) {
-                throw new IllegalStateException("entry " + position + " where " + expected + " is due");
+                throw new IllegalStateException("found entry " + position + ", but expected entry " + expected
+                        + " with the same term as the previous entry or a later term");
             }
             int length = entry.getSerializedSize();
             end += CodedOutputStream.computeUInt32SizeNoTag(length) + length + CHECKSUM_BYTES;
@@ -382,8 +384,8 @@ public record LogScan(
                     MessageCode.RAFT_LOG_TORN,
                     "The last record of the log, in " + segment.file() + " at byte " + end + ", is incomplete ("
                             + reason
-                            + ") and nothing follows it: power was probably lost during the write. This member cannot know"
-                            + " whether the entry was acknowledged. " + Remedy.REPLACE,
+                            + "). Power was probably lost during the write. This member cannot tell whether it "
+                            + "acknowledged the entry. " + Remedy.REPLACE,
                     cause);
         }
 

@@ -54,7 +54,8 @@ public record MembersFile(
             MembersFile saved = decode(Files.readAllBytes(file));
             if (!saved.clusterId.equals(clusterId) || !saved.member.equals(member)) {
                 LOG.warn(
-                        "using the members in raftkms.toml, because {} is of member {} of cluster {}",
+                        "using the members in raftkms.toml, because {} belongs to member {} of cluster "
+                                + "{}",
                         file,
                         saved.member,
                         saved.clusterId);

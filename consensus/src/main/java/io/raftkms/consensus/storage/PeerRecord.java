@@ -30,7 +30,9 @@ public record PeerRecord(
 
     public PeerRecord {
         if (startNumber < 1 || voteTerm < 0 || !isStartId(startId) || !isStartId(firstStartId)) {
-            throw new IllegalArgumentException("start number from 1, vote term from 0, start ids of 32 hex digits");
+            throw new IllegalArgumentException(
+                    "the start number must be at least 1, the Raft vote term must not be negative, and start "
+                    + "ids must be 32 hex digits");
         }
     }
 

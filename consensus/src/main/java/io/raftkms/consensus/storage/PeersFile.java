@@ -41,7 +41,7 @@ public record PeersFile(
 
     public PeersFile {
         if (!PeerRecord.isStartId(firstStartId) || !counted.values().stream().allMatch(PeerRecord::isStartId)) {
-            throw new IllegalArgumentException("start ids are 32 hex digits");
+            throw new IllegalArgumentException("start ids must be 32 hex digits");
         }
         counted = sorted(counted);
         peers = sorted(peers);
@@ -84,8 +84,8 @@ public record PeersFile(
      * Reads the file, or creates it on the first start.
      *
      * @param run the record of this start
-     * @throws MemberFaultException {@link MessageCode#PEERS_FILE_MISSING}, {@link MessageCode#PEERS_FILE_DAMAGED}, {@link
-     *     MessageCode#FORMAT_VERSION_UNKNOWN} or {@link MessageCode#IDENTITY_MISMATCH}
+     * @throws MemberFaultException {@link MessageCode#PEERS_FILE_MISSING}, {@link MessageCode#PEERS_FILE_DAMAGED},
+     *     {@link MessageCode#FORMAT_VERSION_UNKNOWN} or {@link MessageCode#IDENTITY_MISMATCH}
      */
     public static PeersFile open(DataDirectory directory, RunRecord run) throws MemberFaultException {
         Path file = directory.peers();
@@ -94,8 +94,8 @@ public record PeersFile(
             if (!read.member.equals(run.member())) {
                 throw new MemberFaultException(
                         MessageCode.IDENTITY_MISMATCH,
-                        "The file " + file + " belongs to another member: " + read.member + ", not " + run.member()
-                                + ". Files of one member must never be copied to another. " + Remedy.REPLACE);
+                        "The file " + file + " belongs to a different member: " + read.member + ", not " + run.member()
+                                + ". Never copy files from one member to another. " + Remedy.REPLACE);
             }
             return read;
         } catch (NoSuchFileException e) {
@@ -121,7 +121,8 @@ public record PeersFile(
         if (run.raftMayExist()) {
             throw new MemberFaultException(
                     MessageCode.PEERS_FILE_MISSING,
-                    "There is no " + directory.peers() + " although this member has run before. " + Remedy.REPLACE);
+                    "The file " + directory.peers() + " is missing, although this member has run before. "
+                            + Remedy.REPLACE);
         }
         PeersFile first = first(run.member(), run.startId());
         try {
@@ -181,7 +182,7 @@ public record PeersFile(
             throw new DamagedFileException(e.getMessage(), e);
         }
         if (!Arrays.equals(file.encode(), bytes)) {
-            throw new DamagedFileException("it has fields that this version of raftkms does not write");
+            throw new DamagedFileException("it contains fields that this version of raftkms does not write");
         }
         return file;
     }

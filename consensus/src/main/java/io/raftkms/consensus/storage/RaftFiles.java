@@ -130,7 +130,7 @@ record RaftFiles(Path current) {
         // From the last durable vote if Ratis' file is empty or older.
         Path votes = VoteNames.selected(this);
         if (!votes.equals(voteFile())) {
-            LOG.warn("{} is empty or stale; restored the last durable vote", voteFile());
+            LOG.warn("{} is empty or stale; restored the last durable Raft vote", voteFile());
         }
         if (Files.exists(votes)) {
             DurableFiles.copy(votes, voteFile());

@@ -11,18 +11,18 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /**
- * Notices that the data directory of a single member was put back from a backup, and remembers that in {@code
- * data/restored} until the ledger does. In a larger cluster, the other members notice it.
+ * Notices that the data directory of a single member was put back from a backup, and remembers that in
+ * {@code data/restored} until the ledger does. In a larger cluster, the other members notice it.
  *
- * <p>The member replaces {@code run.json} with a new file at each start, and within a second of each signature. So a restore
- * that undoes a signature has to write this file too. A file that the member wrote was created before it was modified. After
- * a restore it is the other way round: the file has the modification time of the backup, but it was created by the restore,
- * or, if it was overwritten, by the member after the backup. No tool can set the creation time, and {@code chown}, {@code
- * chmod} and {@code mv} change neither time. Nothing has to be recorded beforehand, so a crash raises no alarm, and backups
- * of older releases are noticed too.
+ * <p>The member replaces {@code run.json} with a new file at each start, and within a second of each signature. So a
+ * restore that undoes a signature has to write this file too. A file that the member wrote was created before it was
+ * modified. After a restore it is the other way round: the file has the modification time of the backup, but it was
+ * created by the restore, or, if it was overwritten, by the member after the backup. No tool can set the creation time,
+ * and {@code chown}, {@code chmod} and {@code mv} change neither time. Nothing has to be recorded beforehand, so a
+ * crash raises no alarm, and backups of older releases are noticed too.
  *
- * <p>Where the file system or Java tells no creation time, the time of the last change of the inode counts instead. A new
- * owner or mode then looks like a restore.
+ * <p>Where the file system or Java tells no creation time, the time of the last change of the inode counts instead. A
+ * new owner or mode then looks like a restore.
  */
 public final class RestoreMark {
     /** The member's own rename changes the inode one fsync after the content. */

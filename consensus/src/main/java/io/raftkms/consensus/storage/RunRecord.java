@@ -37,7 +37,9 @@ public record RunRecord(
 
     public RunRecord {
         if (startNumber < 1 || marks < 0 || !startId.matches("[0-9a-f]{32}")) {
-            throw new IllegalArgumentException("start number from 1, start id of 32 hex digits, marks from 0");
+            throw new IllegalArgumentException(
+                    "the start number must be at least 1, the start id must be 32 hex digits, and the number of"
+                    + " marks must not be negative");
         }
     }
 
@@ -114,7 +116,7 @@ public record RunRecord(
             throw new DamagedFileException(e.getMessage(), e);
         }
         if (!Arrays.equals(record.encode(), bytes)) {
-            throw new DamagedFileException("it has fields that this version of raftkms does not write");
+            throw new DamagedFileException("it contains fields that this version of raftkms does not write");
         }
         return record;
     }

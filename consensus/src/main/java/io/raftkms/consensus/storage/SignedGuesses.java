@@ -18,12 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last {@link Guess} of each key from which this member has signed, in {@code data/guesses}. It is durable before the
- * signature leaves. So after a crash, it proves that nothing was signed from a later guess of the same run, if this disk
- * was neither restored nor copied. The file exists only on members that guess, and can be lost: then nothing is proven.
+ * The last {@link Guess} of each key from which this member has signed, in {@code data/guesses}. It is durable before
+ * the signature leaves. So after a crash, it proves that nothing was signed from a later guess of the same run, if this
+ * disk was neither restored nor copied. The file exists only on members that guess, and can be lost: then nothing is
+ * proven.
  *
- * <p>It also has the last guess that was made. A backup from before a guess lacks its signature too, and this number tells
- * such a backup from the record of a run that never signed the guess.
+ * <p>It also has the last guess that was made. A backup from before a guess lacks its signature too, and this number
+ * tells such a backup from the record of a run that never signed the guess.
  *
  * <pre>
  *   header: magic 8 "RKMSGUES", format 4, zeros 48, CRC-32C 4
@@ -70,7 +71,8 @@ public final class SignedGuesses implements AutoCloseable {
             return Map.of();
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn(
-                    "{} cannot be read, so raftkms state free has no proof for earlier guesses: {}",
+                    "cannot read {}, so raftkms state free cannot prove that earlier guesses were never"
+                            + " signed: {}",
                     path,
                     e.getMessage());
             return Map.of();
@@ -80,7 +82,7 @@ public final class SignedGuesses implements AutoCloseable {
     /** @throws IllegalArgumentException if the bytes are not such a file */
     static Map<ByteBuffer, Last> decode(byte[] bytes) {
         if (bytes.length % SLOT != 0 || !Arrays.equals(Arrays.copyOf(bytes, SLOT), header())) {
-            throw new IllegalArgumentException("it is damaged, or of a newer version");
+            throw new IllegalArgumentException("it is damaged or was written by a newer version");
         }
         Map<ByteBuffer, Last> found = new LinkedHashMap<>();
         for (int at = SLOT; at < bytes.length; at += SLOT) {
@@ -114,15 +116,17 @@ public final class SignedGuesses implements AutoCloseable {
         return known != null && known.run == guess.run() ? known : new Last(guess.run(), 0, 0);
     }
 
-    /** Whether certainly nothing was signed from a guess of this member, if its disk was neither restored nor copied. */
+    /**
+     * Whether certainly nothing was signed from a guess of this member, if its disk was neither restored nor copied.
+     */
     public synchronized boolean provesUnsigned(KeyId key, Guess guess) {
         Last known = last.get(name(key));
         return known != null && known.isBefore(guess);
     }
 
     /**
-     * Whether nothing was signed from a guess of an earlier run, even if this disk is a backup from before the guess. Never
-     * waits for the disk.
+     * Whether nothing was signed from a guess of an earlier run, even if this disk is a backup from before the guess.
+     * Never waits for the disk.
      */
     public boolean provesUnused(KeyId key, Guess guess) {
         Last known = atStart.get(name(key));

@@ -155,8 +155,8 @@ public record StartChecks(
             throw new MemberFaultException(
                     MessageCode.RAFT_DATA_FOREIGN,
                     "The Raft directory " + directory.raft() + " holds the Raft group " + String.join(", ", others)
-                            + ", but cluster " + clusterId + " is group " + raftGroup
-                            + ": the directory belongs to another cluster. " + Remedy.MOUNT_OR_REPLACE);
+                            + ", but cluster " + clusterId + " uses group " + raftGroup
+                            + ". The directory belongs to a different cluster. " + Remedy.MOUNT_OR_REPLACE);
         }
     }
 
@@ -167,7 +167,7 @@ public record StartChecks(
         if (raftHolds || Files.exists(beside)) {
             throw new MemberFaultException(
                     MessageCode.RUN_RECORD_MISSING,
-                    "There is no run record " + directory.run() + " although this member has run before: " + beside
+                    "The run record " + directory.run() + " is missing, although this member has run before: " + beside
                             + " exists. " + Remedy.REPLACE);
         }
     }
@@ -176,8 +176,9 @@ public record StartChecks(
         if (!previous.member().equals(self)) {
             throw new MemberFaultException(
                     MessageCode.IDENTITY_MISMATCH,
-                    "The run record " + directory.run() + " belongs to another member: " + previous.member() + ", not "
-                            + self + ". Files of one member must never be copied to another. " + Remedy.REPLACE);
+                    "The run record " + directory.run() + " belongs to a different member: " + previous.member()
+                            + ", not "
+                            + self + ". Never copy files from one member to another. " + Remedy.REPLACE);
         }
     }
 
@@ -187,7 +188,8 @@ public record StartChecks(
                 "There is no Raft data in " + files.groupDirectory() + ", but run.json says that this member "
                         + previous.lastApplied()
                                 .map(l -> "has applied entry " + l)
-                                .orElse("has voted") + ": the directory was lost. " + Remedy.MOUNT_OR_REPLACE);
+                                .orElse("has cast a Raft vote") + ". The directory was lost. "
+                                        + Remedy.MOUNT_OR_REPLACE);
     }
 
     private LogScan scan(RaftFiles files, RunRecord run, Watermark watermark) throws MemberFaultException {

@@ -141,7 +141,7 @@ public record StateInspection(
         Path file = directory.watermark();
         if (identity.value().isEmpty()) {
             return Files.exists(file)
-                    ? Found.damaged("The watermark " + file + " cannot be read without the identity beside it.")
+                    ? Found.damaged("The watermark " + file + " cannot be read without the member's identity file.")
                     : Found.missing();
         }
         try {
@@ -187,7 +187,7 @@ public record StateInspection(
         } catch (NoSuchFileException e) {
             return Found.missing();
         } catch (DamagedFileException | IOException e) {
-            return Found.damaged("The vote file " + files.voteFile() + " cannot be read: " + e.getMessage() + ".");
+            return Found.damaged("The Raft vote file " + files.voteFile() + " cannot be read: " + e.getMessage() + ".");
         }
     }
 

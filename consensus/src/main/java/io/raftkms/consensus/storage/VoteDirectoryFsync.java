@@ -111,7 +111,7 @@ public final class VoteDirectoryFsync {
             throw DiskFault.halt(
                     failStop,
                     files.voteFile(),
-                    new IOException("it has term " + counted.term() + " while Raft is in term " + term));
+                    new IOException("it has term " + counted.term() + ", but Raft is in term " + term));
         }
         try {
             promise(new VoteFile(term, ""));
@@ -138,8 +138,8 @@ public final class VoteDirectoryFsync {
             throw DiskFault.halt(
                     failStop,
                     files.voteFile(),
-                    new IOException("it has term " + written.term() + " and a vote for '" + written.votedFor()
-                            + "' while this member leads in term " + term));
+                    new IOException("it has term " + written.term() + " and a Raft vote for '" + written.votedFor()
+                            + "', but this member is the leader in term " + term));
         }
     }
 
@@ -269,18 +269,18 @@ public final class VoteDirectoryFsync {
                 throw new DamagedFileException("it is not a properties file", e);
             }
             if (!properties.stringPropertyNames().equals(Set.of("term", "votedFor"))) {
-                throw new DamagedFileException("it has other fields than term and votedFor");
+                throw new DamagedFileException("it must contain exactly the fields term and votedFor");
             }
             String term = properties.getProperty("term");
             if (!term.matches("\\d{1,18}")) {
-                throw new DamagedFileException("its term is " + term);
+                throw new DamagedFileException("invalid term: " + term);
             }
             String votedFor = properties.getProperty("votedFor");
             if (!votedFor.isEmpty()) {
                 try {
                     MemberId.parse(votedFor);
                 } catch (IllegalArgumentException e) {
-                    throw new DamagedFileException("its vote is for " + votedFor, e);
+                    throw new DamagedFileException("invalid member id in votedFor: " + votedFor, e);
                 }
             }
             return new VoteFile(Long.parseLong(term), votedFor);
@@ -365,7 +365,7 @@ public final class VoteDirectoryFsync {
         }
 
         private static IOException none(String reason, Exception cause) {
-            return new IOException(reason + ": cannot create a hard link to the vote file", cause);
+            return new IOException(reason + ": cannot create a hard link to the Raft vote file", cause);
         }
 
         /** Turns the temporary link into the second name. Does not fsync the directory. */

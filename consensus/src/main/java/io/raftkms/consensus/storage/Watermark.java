@@ -30,26 +30,29 @@ import java.util.concurrent.ConcurrentHashMap;
  * failure; Raft does that.
  *
  * <table>
- * <caption>Effect of an applied mark; the first row that matches decides</caption>
- * <tr><td>its entry cannot belong to the same log as the recorded entry: same index but another term or mark; lower index but higher term;
- *     higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
- * <tr><td>its entry is at or below the recorded entry</td><td>nothing: a replay</td></tr>
- * <tr><td>ENROL of a key that has a record</td><td>{@link MessageCode#WATERMARK_REGRESSION}: the ledger lost the key</td></tr>
- * <tr><td>RESERVE at or below the recorded h/r/s</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
- * <tr><td>ENROL of a new key, RESERVE above, SET anywhere</td><td>written</td></tr>
+ *   <caption>Effect of an applied mark; the first row that matches decides</caption>
+ *   <tr><td>its entry cannot belong to the same log as the recorded entry: same index but another term or mark; lower
+ *       index but higher term; higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the
+ *       process</td></tr>
+ *   <tr><td>its entry is at or below the recorded entry</td><td>nothing: a replay</td></tr>
+ *   <tr><td>ENROL of a key that has a record</td><td>{@link MessageCode#WATERMARK_REGRESSION}: the ledger lost the
+ *       key</td></tr>
+ *   <tr><td>RESERVE at or below the recorded h/r/s</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the
+ *       process</td></tr>
+ *   <tr><td>ENROL of a new key, RESERVE above, SET anywhere</td><td>written</td></tr>
  * </table>
  *
  * <table>
- * <caption>Effect of a mark restored from a snapshot</caption>
- * <tr><td>the last entry of the snapshot cannot belong to the same log as the recorded entry, as above</td><td>{@link
- *     MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
- * <tr><td>the snapshot ends at or below the recorded entry</td><td>nothing: the log contains the rest</td></tr>
- * <tr><td>above the recorded h/r/s, or the key is new</td><td>written</td></tr>
- * <tr><td>equal or below, and lowered by a command after the recorded entry</td><td>written: this member has not applied the lowering; if
- *     it forgot reservations, the same h/r/s may have other sign bytes now</td></tr>
- * <tr><td>equal, with other sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
- * <tr><td>equal</td><td>nothing</td></tr>
- * <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *   <caption>Effect of a mark restored from a snapshot</caption>
+ *   <tr><td>the last entry of the snapshot cannot belong to the same log as the recorded entry, as
+ *       above</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *   <tr><td>the snapshot ends at or below the recorded entry</td><td>nothing: the log contains the rest</td></tr>
+ *   <tr><td>above the recorded h/r/s, or the key is new</td><td>written</td></tr>
+ *   <tr><td>equal or below, and lowered by a command after the recorded entry</td><td>written: this member has not
+ *       applied the lowering; if it forgot reservations, the same h/r/s may have other sign bytes now</td></tr>
+ *   <tr><td>equal, with other sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *   <tr><td>equal</td><td>nothing</td></tr>
+ *   <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
  * </table>
  *
  * <p>The applying thread calls {@link #advance} and {@link #restore} in log order, before the answer is released. They
@@ -113,7 +116,8 @@ public final class Watermark implements AutoCloseable {
     private static MemberFaultException missing(String found, Path path, RunRecord run) {
         return new MemberFaultException(
                 MessageCode.WATERMARK_MISSING,
-                "The watermark " + path + " " + found + ", but run.json says that this member has applied up to "
+                "The watermark " + path + " " + found
+                        + ", but run.json says that this member has applied the log up to "
                         + run.lastApplied().map(LogPosition::toString).orElse("nothing") + " and recorded "
                         + run.marks() + " keys. " + Remedy.REPLACE);
     }
@@ -125,7 +129,7 @@ public final class Watermark implements AutoCloseable {
         if (record != null) {
             boolean replay = change.entry().index() <= record.entry().index();
             if (isOfAnotherLog(change.entry(), change.at(), record) || (!replay && !follows(change, record))) {
-                throw regression(key, "Log entry " + change.entry() + " sets " + change.at(), record);
+                throw regression(key, "Log entry " + change.entry() + " sets the mark " + change.at(), record);
             }
             if (replay) {
                 return false;
@@ -145,7 +149,8 @@ public final class Watermark implements AutoCloseable {
         if (record != null) {
             boolean older = restored.snapshot().index() <= record.entry().index();
             if (isOfAnotherLog(restored.snapshot(), restored.at(), record) || (!older && !follows(restored, record))) {
-                throw regression(key, "The snapshot at " + restored.snapshot() + " has " + restored.at(), record);
+                throw regression(key, "The snapshot at " + restored.snapshot() + " contains the mark " + restored.at(),
+                        record);
             }
             if (older || (restored.at().equals(record.at()) && !loweredSince(restored, record))) {
                 return false;
@@ -223,9 +228,11 @@ public final class Watermark implements AutoCloseable {
             } else if (at == null || at.compareTo(record.at()) < 0) {
                 throw new MemberFaultException(
                         MessageCode.WATERMARK_AHEAD,
-                        "The watermark " + file.path() + " has " + record.at() + " from log entry " + record.entry()
-                                + ", but the ledger, replayed up to " + appliedIndex + ", has "
-                                + (at == null ? "no such key" : at) + ": the Raft data is not what this member wrote. "
+                        "The watermark " + file.path() + " contains the mark " + record.at() + " from log entry "
+                                + record.entry()
+                                + ", but after replaying the log up to entry " + appliedIndex + ", the ledger contains "
+                                + (at == null ? "no such key" : at)
+                                + ". This is not the Raft data that this member wrote. "
                                 + Remedy.REPLACE);
             }
         }
@@ -277,8 +284,9 @@ public final class Watermark implements AutoCloseable {
 
     private IllegalStateException regression(String found, WatermarkSlot record) {
         String sentence = found + ", which contradicts " + record.at() + " from log entry " + record.entry()
-                + " in the watermark " + file.path() + ". The cluster's log is older than what this member has already"
-                + " applied: stop the other members too and find out which of them was restored. " + Remedy.REPLACE;
+                + " in the watermark " + file.path()
+                + ". The cluster's log is older than the log that this member has already applied. Stop the other"
+                + " members too and find out which of them was restored. " + Remedy.REPLACE;
         failStop.halt(MessageCode.WATERMARK_REGRESSION, sentence, null);
         return new IllegalStateException(sentence);
     }

@@ -139,14 +139,14 @@ final class WatermarkFile implements AutoCloseable {
         static Map<ByteString, WatermarkSlot> decode(Identity owner, byte[] file) throws DamagedFileException {
             if (file.length < HEADER_BYTES || (file.length - HEADER_BYTES) % RECORD_BYTES != 0) {
                 throw new DamagedFileException(
-                        "its length of " + file.length + " bytes does not match a number of whole records");
+                        "its length of " + file.length + " bytes is not a whole number of records");
             }
             checkHeader(owner, Arrays.copyOf(file, HEADER_BYTES));
             Map<ByteString, WatermarkSlot> newest = new LinkedHashMap<>();
             for (int record = 0; record < (file.length - HEADER_BYTES) / RECORD_BYTES; record++) {
                 WatermarkSlot slot = newestOf(file, record);
                 if (newest.put(slot.key(), slot) != null) {
-                    throw new DamagedFileException("record " + record + " repeats a key");
+                    throw new DamagedFileException("record " + record + " contains a duplicate key");
                 }
             }
             return newest;
@@ -180,14 +180,15 @@ final class WatermarkFile implements AutoCloseable {
             byte[] magic = new byte[MAGIC.length];
             fields.get(magic);
             if (!Arrays.equals(magic, MAGIC) || fields.getInt(CRC_AT) != WatermarkSlot.checksum(header, CRC_AT)) {
-                throw new DamagedFileException("its header is not that of a watermark file");
+                throw new DamagedFileException("it does not have a valid watermark header");
             }
             int format = fields.getInt();
             if (format != FORMAT) {
                 throw new UnknownFormatException(format, FORMAT);
             }
             if (!Arrays.equals(header, header(owner))) {
-                throw new DamagedFileException("it is not the file of " + owner.member() + " in " + owner.clusterId());
+                throw new DamagedFileException(
+                        "it does not belong to member " + owner.member() + " of cluster " + owner.clusterId());
             }
         }
 

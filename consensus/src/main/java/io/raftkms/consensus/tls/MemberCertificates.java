@@ -60,7 +60,7 @@ public interface MemberCertificates {
                         certificate.getNotBefore().toInstant(),
                         certificate.getNotAfter().toInstant());
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("a certificate that was read has no encoding", e);
+                throw new IllegalStateException("cannot encode the certificate", e);
             }
         }
     }

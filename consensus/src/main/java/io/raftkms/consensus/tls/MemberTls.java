@@ -168,7 +168,7 @@ public final class MemberTls implements MemberCertificates {
             context = SSLContext.getInstance(PROTOCOL);
             context.init(keys == null ? new KeyManager[0] : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         } catch (GeneralSecurityException e) {
-            throw new IOException("this Java has no " + PROTOCOL, e);
+            throw new IOException("this Java runtime does not support " + PROTOCOL, e);
         }
         try (Socket connection = HostConnection.open(peer.host(), peer.port(), limit);
                 SSLSocket socket = (SSLSocket)
@@ -375,9 +375,10 @@ public final class MemberTls implements MemberCertificates {
                     faultOf(why),
                     "The certificate of " + subject.commonName().orElse("nobody") + " of cluster "
                             + subject.organizations()
-                            + " is refused by this member of cluster " + clusterId + ": " + why.getMessage()
+                            + " was refused by this member of cluster " + clusterId + ": " + why.getMessage()
                             + (isOfOtherAddress(certificate, why)
-                                    ? ". If that member has moved, write its new address into this one's raftkms.toml, too"
+                                    ? ". If that member has moved, also set its new address in this "
+                                            + "member's raftkms.toml"
                                     : ""));
         }
 
@@ -412,7 +413,7 @@ public final class MemberTls implements MemberCertificates {
             private static final long serialVersionUID = 1;
 
             CertificateRevoked(BigInteger serial) {
-                super("serial number " + serial.toString(16) + " is in " + RevokedCertificates.FILE);
+                super("serial number " + serial.toString(16) + " is listed in " + RevokedCertificates.FILE);
             }
         }
 
@@ -420,8 +421,9 @@ public final class MemberTls implements MemberCertificates {
             CertificateSubject subject = CertificateSubject.of(certificate);
             if (!subject.isOfCluster(clusterId) || !accepted.test(certificate)) {
                 throw new CertificateException(
-                        "certificate of " + subject.commonName().orElse("nobody") + " of " + subject.organizations()
-                                + " is not that of an expected member of cluster " + clusterId);
+                        "certificate of " + subject.commonName().orElse(
+                                "nobody") + " of cluster " + subject.organizations()
+                                + " does not belong to an expected member of cluster " + clusterId);
             }
         }
     }

@@ -71,6 +71,6 @@ final class PeerPortTrust extends X509ExtendedTrustManager {
     }
 
     private static CertificateException notForThis() {
-        return new CertificateException("only callers of the peer port are checked here");
+        return new CertificateException("this trust manager checks only clients of the peer port");
     }
 }

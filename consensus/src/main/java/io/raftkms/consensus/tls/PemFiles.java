@@ -80,7 +80,7 @@ public final class PemFiles {
             encoded = Base64.getMimeDecoder().decode(matcher.group(1));
             return decode(file, encoded);
         } catch (IllegalArgumentException e) {
-            throw invalid(file, "is not base64 inside", e);
+            throw invalid(file, "contains invalid base64", e);
         } finally {
             Arrays.fill(encoded, (byte) 0);
         }
@@ -95,7 +95,7 @@ public final class PemFiles {
                 // one.
             }
         }
-        throw invalid(file, "holds a key that is neither elliptic curve, Ed25519 nor RSA", null);
+        throw invalid(file, "holds an unsupported key (expected elliptic curve, Ed25519 or RSA)", null);
     }
 
     /**
@@ -110,7 +110,7 @@ public final class PemFiles {
             byte[] pem = in.readNBytes(MAX_BYTES + 1);
             if (pem.length > MAX_BYTES) {
                 Arrays.fill(pem, (byte) 0);
-                throw invalid(file, "has more than " + MAX_BYTES + " bytes", null);
+                throw invalid(file, "is larger than " + MAX_BYTES + " bytes", null);
             }
             return pem;
         } catch (IOException e) {
@@ -122,7 +122,8 @@ public final class PemFiles {
             }
             throw new MemberFaultException(
                     MessageCode.TLS_MISSING,
-                    file + " " + why + ". Copy it from the home that cluster init created for this member.",
+                    file + " " + why + ". Copy it from the home directory that raftkms cluster init created for this "
+                            + "member.",
                     e);
         }
     }

@@ -48,15 +48,16 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
         if (pinned.size() < fingerprints.size()) {
             throw new CertificateException(
                     shown.size() == 1
-                            ? "it shows no CA certificate: it runs an older release, or this is not its peer port"
-                            : "its CA has another fingerprint");
+                            ? "it presents no CA certificate: it runs an older release, or this is not "
+                                    + "its peer port"
+                            : "its CA has a different fingerprint");
         }
         int issuer = shown.indexOf(pinned.get(0));
         CertificateSubject subject = CertificateSubject.of(shown.get(0));
         if (!IntStream.range(0, issuer).allMatch(i -> TlsMaterial.isSignedBy(shown.get(i), shown.get(i + 1)))
                 || subject.member().isEmpty()
                 || subject.organizations().isEmpty()) {
-            throw new CertificateException("its certificate is not that of a member under this CA");
+            throw new CertificateException("its certificate is not a member certificate issued by this CA");
         }
         return new PinnedAuthorities(subject.organizations().get(0), pinned);
     }
@@ -68,12 +69,12 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
         @Override
         public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
             shown = List.of(chain);
-            throw new CertificateException("only the certificates were wanted");
+            throw new CertificateException("handshake aborted after reading the certificates");
         }
 
         @Override
         public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
-            throw new CertificateException("this is no server");
+            throw new CertificateException("this trust manager does not check clients");
         }
 
         @Override

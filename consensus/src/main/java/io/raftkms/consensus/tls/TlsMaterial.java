@@ -97,7 +97,7 @@ record TlsMaterial(
             return new TlsMaterial(authorities, chain, key, trustManager(authorities), revoked);
         } catch (GeneralSecurityException | IOException e) {
             throw new MemberFaultException(
-                    MessageCode.TLS_INVALID, "This Java cannot use " + files.certificate() + ".", e);
+                    MessageCode.TLS_INVALID, "This Java runtime cannot use " + files.certificate() + ".", e);
         }
     }
 
@@ -190,11 +190,13 @@ record TlsMaterial(
             Instant from = certificate.getNotBefore().toInstant();
             Instant until = certificate.getNotAfter().toInstant();
             if (now.isAfter(until)) {
-                throw fault(MessageCode.TLS_EXPIRED, "expired at " + until + "; issue a new one with the CA's key");
+                throw fault(MessageCode.TLS_EXPIRED, "expired at " + until
+                        + "; issue a new certificate with the CA's key");
             }
             if (now.isBefore(from)) {
                 throw fault(
-                        MessageCode.TLS_NOT_YET_VALID, "is valid from " + from + ", but this host's clock says " + now);
+                        MessageCode.TLS_NOT_YET_VALID, "is not valid until " + from + ", and this host's clock says "
+                                + now);
             }
         }
 
@@ -246,16 +248,16 @@ record TlsMaterial(
             if (!subject.isOfCluster(clusterId)) {
                 throw fault(
                         MessageCode.TLS_MISMATCH,
-                        "belongs to " + subject.organizations() + ", but this member to cluster " + clusterId
-                                + ": put data/, tls/ and raftkms.toml of one cluster together");
+                        "belongs to " + subject.organizations() + ", but this member belongs to cluster " + clusterId
+                                + ". Make sure that raftkms.toml, tls/ and data/ belong to the same cluster");
             }
             if (!namesHost(host)) {
                 throw fault(
                         MessageCode.TLS_MISMATCH,
-                        "does not name the advertised host " + host
-                                + " among its subject alternative names. If the member"
-                                + " has moved there, renew its certificate, starting with `raftkms cluster cert request`,"
-                                + " and write the new address into raftkms.toml of every member");
+                        "does not list the advertised host " + host
+                                + " among its subject alternative names. If the member has moved to that host, "
+                                + "renew its certificate, starting with `raftkms cluster cert request`. Then set "
+                                + "the new address in raftkms.toml on every member");
             }
         }
 
@@ -265,8 +267,8 @@ record TlsMaterial(
                     || subject.organizations().size() != 1) {
                 throw fault(
                         MessageCode.TLS_MISMATCH,
-                        "is that of " + subject.commonName().orElse("nobody")
-                                + ", not of a relay: `raftkms relay init` makes one");
+                        "belongs to " + subject.commonName().orElse("nobody")
+                                + ", not to a relay. To create a relay certificate, run `raftkms relay init`");
             }
         }
 
@@ -275,7 +277,8 @@ record TlsMaterial(
                 throw fault(
                         MessageCode.TLS_REVOKED,
                         "is revoked: its serial number "
-                                + certificate.getSerialNumber().toString(16) + " is in " + RevokedCertificates.FILE);
+                                + certificate.getSerialNumber().toString(16) + " is listed in "
+                                + RevokedCertificates.FILE);
             }
         }
 
@@ -297,7 +300,8 @@ record TlsMaterial(
                 }
                 return false;
             } catch (CertificateParsingException e) {
-                throw new MemberFaultException(MessageCode.TLS_INVALID, file + " has unreadable names.", e);
+                throw new MemberFaultException(MessageCode.TLS_INVALID, file
+                        + " contains unreadable subject alternative names.", e);
             }
         }
 
@@ -380,7 +384,7 @@ record TlsMaterial(
         private static List<String> lines(Path file) throws MemberFaultException {
             try {
                 if (Files.size(file) > MAX_BYTES) {
-                    throw invalid(file, "has more than " + MAX_BYTES + " bytes", null);
+                    throw invalid(file, "is larger than " + MAX_BYTES + " bytes", null);
                 }
                 return Files.readAllLines(file, StandardCharsets.UTF_8);
             } catch (IOException e) {
@@ -391,7 +395,7 @@ record TlsMaterial(
         private static BigInteger serial(Path file, int line, String word) throws MemberFaultException {
             String hex = word.toLowerCase(Locale.ROOT).replace(":", "");
             if (!SERIAL.matcher(hex).matches()) {
-                throw invalid(file, "has no serial number in hexadecimal in line " + line, null);
+                throw invalid(file, "does not contain a hexadecimal serial number on line " + line, null);
             }
             return new BigInteger(hex, 16);
         }
