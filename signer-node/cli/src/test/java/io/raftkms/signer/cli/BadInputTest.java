@@ -103,7 +103,7 @@ class BadInputTest {
         assertThat(run.out()).isEmpty();
         assertThat(run.err())
                 .doesNotContain("\tat ", "Exception", secret, othersSecret)
-                .contains(run.err().lines().count() > 3 ? "docs/messages.md" : "To do: ");
+                .contains(run.err().lines().count() > 3 ? "docs/reference/messages.md" : "To do: ");
     }
 
     /** Faults of keys and TLS files that a start refuses; the check must find them before. */
@@ -116,7 +116,7 @@ class BadInputTest {
                         "config check HOME/raftkms.toml",
                         row.code(),
                         row.exit(),
-                        row.name().equals("no certificate") ? "the file of [tls], …, does not exist" : row.says()));
+                        row.name().equals("no certificate") ? "[tls], does not exist" : row.says()));
     }
 
     static Stream<Row> configurations() {
@@ -570,7 +570,7 @@ class BadInputTest {
                 .as("a hundred errors, what to do, and how many there are")
                 .hasSize(102);
         assertThat(run.err())
-                .endsWith("5000 errors, the first 100 of them here; docs/messages.md explains the codes.\n");
+                .endsWith("5000 errors, the first 100 of them here; docs/reference/messages.md explains the codes.\n");
     }
 
     private static String hex(String base64) {

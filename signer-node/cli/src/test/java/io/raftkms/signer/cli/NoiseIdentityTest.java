@@ -48,8 +48,8 @@ class NoiseIdentityTest {
 
     @Test
     void initAndConfigCheckShowTheLineForTheNode() throws IOException {
-        assertThat(CommandRun.in(home, "init", ".").out()).contains("Peer id " + PEER_ID, LINE);
-        assertThat(CommandRun.in(home, "config", "check", "raftkms.toml").out()).contains("Peer id " + PEER_ID, LINE);
+        assertThat(CommandRun.in(home, "init", ".").out()).contains("peer id " + PEER_ID, LINE);
+        assertThat(CommandRun.in(home, "config", "check", "raftkms.toml").out()).contains("peer id " + PEER_ID, LINE);
         JsonNode noise = new ObjectMapper()
                 .readTree(CommandRun.in(home, "config", "check", "--json", "raftkms.toml")
                         .out())

@@ -164,6 +164,7 @@ public record NewClusterReport(
 
     /** Returns the steps that are safe while the old signer runs: a key signs nothing until it is enrolled. */
     private List<String> preparation() {
+        boolean scripts = HostScripts.fit(plan);
         List<String> steps = new ArrayList<>();
         if (!keyImported) {
             steps.add("Copy the node's priv_validator_key.json, or the key file of tmkms, to this machine. Import it:"
@@ -174,21 +175,21 @@ public record NewClusterReport(
         }
         // Members and relays dial the node even before the key is enrolled, and then refuse every vote.
         if (plan.relay().isPresent()) {
-            steps.add("If the node already uses a remote signer, such as tmkms, do not start the relay yet, and omit"
-                    + "\n--relay from install.sh. Otherwise the relay can take that signer's place too early.");
+            steps.add("If the node already uses a remote signer, such as tmkms, do not start the relay yet."
+                    + "\nOtherwise the relay can take that signer's place too early."
+                    + (scripts ? " Omit --relay from install.sh for now." : ""));
         } else {
             steps.add("If the node already uses a remote signer, such as tmkms, block the members' access to its"
                     + "\npriv_validator_laddr for now. Otherwise a member can take that signer's place too early.");
         }
-        steps.add((isLocal() ? "Start the members" : "Copy the homes as shown above, and start each member on its host")
-                + ":"
+        steps.add((isLocal() ? "Start the members:" : "Copy the homes as shown above, and start each member on its host:")
                 + plan.members().stream()
                         .map(member -> "\n  raftkms start" + configurationOption(member))
                         .collect(Collectors.joining()));
         MemberPlan first = plan.withKeys().get(0);
         steps.add("On member " + first.id().name() + ", check that the third line of the status starts with HEALTHY:"
                 + "\n  raftkms cluster status" + configurationOption(first)
-                + (isLocal() ? "" : "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`."));
+                + (scripts ? "\nIf you used install.sh, omit -c and run commands with `sudo -u raftkms`." : ""));
         return steps;
     }
 

@@ -41,7 +41,7 @@ class GivenKeyTest {
 
         assertThatThrownBy(() -> piped(new byte[0], null)).hasMessageContainingAll("standard input", "empty");
         assertThatThrownBy(() -> piped(new byte[100_000], null)).hasMessageContaining("has more than");
-        assertThatThrownBy(() -> piped(secp, 2)).hasMessageContaining("only Ed25519 keys have shares");
+        assertThatThrownBy(() -> piped(secp, 2)).hasMessageContaining("only Ed25519");
     }
 
     @Test

@@ -13,10 +13,10 @@ class MemberEndTest {
             0   | shut down normally               | run in another terminal: raftkms start -c /try/a/raftkms.toml
             137 | killed by signal 9 (SIGKILL    | run in another terminal: raftkms start -c /try/a/raftkms.toml
             192 | killed by signal 64            | run in another terminal: raftkms start -c /try/a/raftkms.toml
-            14  | exit code 14: a port           | fix what its message says, then run in another terminal: raftkms start
-            20  | exit code 20: the member's own | do not start it again
-            23  | exit code 23: a write or fsync | do not start it again
-            30  | exit code 30: the member stopped | run in another terminal: raftkms start -c /try/a/raftkms.toml
+            14  | exit code 14:                  | fix the error
+            20  | exit code 20:                  | do not start it again
+            23  | exit code 23:                  | do not start it again
+            30  | exit code 30:                  | run in another terminal: raftkms start -c /try/a/raftkms.toml
             77  | exit code 77                   | run in another terminal: raftkms start -c /try/a/raftkms.toml
             """)
     void saysHowItEndedAndWhatToDo(int code, String what, String toDo) {
@@ -24,5 +24,6 @@ class MemberEndTest {
 
         assertThat(end.what()).contains(what);
         assertThat(end.toDo()).startsWith(toDo);
+        assertThat(end.toDo().contains("raftkms start")).isEqualTo(code < 20 || code >= 30);
     }
 }

@@ -15,7 +15,9 @@ class ShareOutlookTest {
         assertThat(String.join("\n", outlook(3, "a b c d e:empty").guarantees()))
                 .containsSubsequence(
                         "Any 3 of 4 shares sign, and 1 member may fail",
-                        "WARNING: a repair of e would make it 3 of 5",
+                        "WARNING",
+                        "share of e",
+                        "3 of 5",
                         "run on 3 of a, b, c, d:",
                         "raftkms cluster shares reshare --threshold 4 --holders a,b,c,d,e -c a.toml");
     }
@@ -43,11 +45,11 @@ class ShareOutlookTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             a:refreshed b c              | true  | is now useless
-            a b c                        | false | may still fit. The members have not finished
-            a:refreshed b c:unfinished   | false | may still fit. The members have not finished
-            a:refreshed b c:former       | false | still fits. The members have not finished
+            a b c                        | false | may still be valid. The members have not finished
+            a:refreshed b c:unfinished   | false | may still be valid. The members have not finished
+            a:refreshed b c:former       | false | is still valid. The members have not finished
             a:refreshed b c:down         | false | start or replace c
-            a:refreshed b c:released     | true  | may still fit. Upgrade c
+            a:refreshed b c:released     | true  | may still be valid. Upgrade c
             a:former b w:witness         | true  | reshare --threshold 2 --holders a,b --allow-no-spare -c a.toml
             a:former b c:empty           | true  | Give another member a share
             """)

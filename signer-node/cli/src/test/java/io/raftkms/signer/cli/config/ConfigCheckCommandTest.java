@@ -28,7 +28,7 @@ class ConfigCheckCommandTest {
                 .anyMatch(
                         line -> line.startsWith("RK-1004 " + file + ":2:1: ") && line.endsWith("did you mean \"id\"?"))
                 .anyMatch(line -> line.startsWith("RK-1006 " + file + ":4:1: "))
-                .contains("3 errors; docs/messages.md explains the codes.");
+                .contains("3 errors; docs/reference/messages.md explains the codes.");
     }
 
     @Test

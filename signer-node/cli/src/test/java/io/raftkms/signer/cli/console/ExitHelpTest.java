@@ -14,7 +14,7 @@ class ExitHelpTest {
     void helpShowsSharedAndOwnMeaningsWithTheirNumbers() {
         assertThat(program.getSubcommands().get("pause").getUsageMessage())
                 .containsPattern(" 0 +the keys are paused")
-                .containsPattern(" 2 +wrong options or arguments")
+                .containsPattern(" 2 +invalid options or arguments")
                 .containsPattern(" 32 +no leader within 10 s");
     }
 

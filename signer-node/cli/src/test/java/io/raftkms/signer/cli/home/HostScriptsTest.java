@@ -87,7 +87,7 @@ class HostScriptsTest {
         "formed, formed, placed, replace the member",
         "formed, formed, occupied, replace the member",
         "empty, empty, occupied, not the identity of c",
-        "started, empty, empty, homes are sent only before that",
+        "started, empty, empty, has already started",
         "empty, empty, Welcome, unknown answer"
     })
     void onlyLooksWhenAMemberMayHaveRun(String a, String b, String c, String reason) throws Exception {
@@ -108,7 +108,7 @@ class HostScriptsTest {
         Ended again = install("empty", "empty", "empty");
 
         assertThat(again.exitCode()).isEqualTo(1);
-        assertThat(again.output()).contains("was sent before and is gone");
+        assertThat(again.output()).contains("was already sent");
         assertThat(again.steps()).allMatch(step -> step.contains("look"));
     }
 

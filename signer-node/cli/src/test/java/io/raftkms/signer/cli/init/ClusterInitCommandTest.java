@@ -221,7 +221,7 @@ class ClusterInitCommandTest {
         CommandRun json = init("other", "--json");
 
         assertThat(text.out())
-                .contains("Member a on 10.0.0.1: ports 26670 and 26671")
+                .contains("Member a on 10.0.0.1", "ports 26670 and 26671")
                 .contains("scp -rp " + directory.resolve("out/c") + " '[fd00::3]:raftkms-c'")
                 .contains("shred -u")
                 .contains("fingerprint")
@@ -229,6 +229,23 @@ class ClusterInitCommandTest {
         JsonNode result = new ObjectMapper().readTree(json.out());
         assertThat(result.get("members")).hasSize(3);
         assertThat(result.get("members").get(1).get("peer_port").asInt()).isEqualTo(400);
+    }
+
+    @Test
+    void stopsTheValidatorAfterTheMembersRunAndBeforeItsStateIsCopied() {
+        assertThat(init("out").out())
+                .containsSubsequence(
+                        "raftkms softsign import priv_validator_key.json " + directory.resolve("out/a/secrets"),
+                        "block the members' access",
+                        "raftkms start -c raftkms-a/raftkms.toml",
+                        "HEALTHY",
+                        "Stop the validator node",
+                        "copy the node's priv_validator_state.json",
+                        "raftkms state import -c raftkms-a/raftkms.toml --chain-id c-1",
+                        "READY",
+                        "Start the node")
+                .containsOnlyOnce("Stop the validator node")
+                .doesNotContain("HOME");
     }
 
     private CommandRun init(String out, String... more) {

@@ -116,7 +116,7 @@ class InitCommandTest {
         CommandRun again = CommandRun.in(directory, "init", "home");
 
         assertThat(again.exitCode()).isEqualTo(22);
-        assertThat(again.err()).startsWith("RK-2207 ").contains("raftkms.toml is that of member ", " of cluster ");
+        assertThat(again.err()).startsWith("RK-2207 ").contains("raftkms.toml belongs to member ", " of cluster ");
         assertThat(directory.resolve("home/data/identity.json")).doesNotExist();
     }
 

@@ -115,7 +115,7 @@ class ThresholdHomesTest {
     @CsvSource({
         "2, --threshold 1 --key @/key, at least 2",
         "2, --threshold 4 --key @/key, 'no witnesses, 3'",
-        "2, --key @/key --encrypt, go with --threshold",
+        "2, --key @/key --encrypt, need --threshold",
         "2, --threshold 2 --encrypt, nothing to encrypt",
         "2, --threshold 2 --public-key abcd, hexadecimal or base64",
         "2, --threshold 2 --key @/key --public-key abcd, either",

@@ -52,7 +52,7 @@ class ForeignSignaturesTest {
 
         assertThatThrownBy(() -> watch(3, LIMIT))
                 .satisfies(failed -> assertCode(failed, MessageCode.FOREIGN_SIGNATURE))
-                .hasMessageContaining("the commit of block 104 on chain chain-1 has a signature of ");
+                .hasMessageContaining("the commit of block 104 on chain chain-1 contains a signature by ");
         assertThat(looked).containsExactly(103L);
     }
 
@@ -95,7 +95,7 @@ class ForeignSignaturesTest {
         assertThat(troubles)
                 .singleElement()
                 .asString()
-                .contains("height 103 must be less than or equal to the current blockchain height 102", "asked again");
+                .contains("height 103 must be less than or equal to the current blockchain height 102", "retrying");
     }
 
     /**
@@ -130,7 +130,7 @@ class ForeignSignaturesTest {
                 .hasSize(3)
                 .anyMatch(line -> line.contains("Internal error"))
                 .anyMatch(line -> line.contains("on chain \"chain-2\""))
-                .anyMatch(line -> line.contains("behind, its newest block is 100"));
+                .anyMatch(line -> line.contains("behind: its latest block is 100"));
     }
 
     @Test

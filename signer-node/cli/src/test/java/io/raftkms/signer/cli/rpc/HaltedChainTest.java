@@ -61,7 +61,7 @@ class HaltedChainTest {
 
         assertThatThrownBy(() -> HaltedChain.votesAbove(chain, 100))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("do not show their votes");
+                .hasMessageContaining("do not report their votes");
     }
 
     @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Two nodes at block 100; the second has a signature of the key in every block up to 90. */
+/** Two nodes at block 100; the second contains a signature by the key in every block up to 90. */
 @Timeout(60)
 class SignaturesAboveTest {
     private final RecordedKey key = new RecordedKey(1);
@@ -53,7 +53,7 @@ class SignaturesAboveTest {
 
         assertThatThrownBy(() -> refuse(50, silent, node))
                 .isInstanceOf(CommandException.class)
-                .hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1 has a signature of " + address)
+                .hasMessageContaining("RK-2516 the commit of block 90 on chain chain-1 contains a signature by " + address)
                 .hasMessageContaining("above height 50");
         assertThat(notes).isEmpty();
     }

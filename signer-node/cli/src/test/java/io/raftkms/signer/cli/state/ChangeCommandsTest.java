@@ -68,7 +68,7 @@ class ChangeCommandsTest {
         CommandRun run = run("cluster replace d c#000000000000000c=10.0.0.13:26670,26671");
 
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).startsWith("c is a member, and none is named d: nothing to replace. Voters: a, b, c");
+        assertThat(run.out()).startsWith("c is already a member, and no member is named d: nothing to replace. Voters: a, b, c");
     }
 
     @Test
@@ -144,7 +144,7 @@ class ChangeCommandsTest {
         CommandRun run = run("state lower --chain-id chain-1 --height 5");
 
         assertThat(run.exitCode()).isEqualTo(22);
-        assertThat(run.err()).contains("RK-2504", "there is no terminal to ask on");
+        assertThat(run.err()).contains("RK-2504", "no terminal");
     }
 
     @Test

@@ -43,7 +43,7 @@ class ImportFromHorcruxTest {
         assertThat(run.out()).startsWith(scene.file("cosigner_3" + WHOLE) + ": ");
         assertThat(run.err())
                 .contains("cosigner_2" + WHOLE + " says 9/0/prevote", "cosigner_2" + PART + " says 9/0/precommit")
-                .doesNotContain("can be higher");
+                .doesNotContain("a higher position");
     }
 
     @Test
@@ -51,13 +51,13 @@ class ImportFromHorcruxTest {
         CommandRun run = imports("@/cosigner_2" + WHOLE + " @/cosigner_2" + PART);
 
         assertThat(run.out()).startsWith(scene.file("cosigner_2" + PART) + ": ");
-        assertThat(run.err()).contains("another file of Horcrux can be higher");
+        assertThat(run.err()).contains("a higher position");
     }
 
     @Test
     void filesOfSharesAloneProveNoKey() throws IOException {
-        assertThat(imports("@/cosigner_3" + PART).err()).contains("those of another validator");
-        assertThat(imports(ALL).err()).doesNotContain("those of another validator");
+        assertThat(imports("@/cosigner_3" + PART).err()).contains("a different validator");
+        assertThat(imports(ALL).err()).doesNotContain("a different validator");
     }
 
     @Test

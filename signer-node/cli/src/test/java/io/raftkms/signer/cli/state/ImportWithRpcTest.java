@@ -61,7 +61,7 @@ class ImportWithRpcTest {
         assertThat(run.exitCode()).isEqualTo(22);
         assertThat(run.err())
                 .contains("RK-2516", "the commit of block 90 on chain chain-1", "above 89/0/precommit")
-                .contains("copy the state file that the last one wrote, and import that");
+                .contains("import the state file");
     }
 
     @Test
