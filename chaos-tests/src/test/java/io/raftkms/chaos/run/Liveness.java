@@ -9,7 +9,6 @@ import io.raftkms.chaos.judge.Canonical.MalformedException;
 import io.raftkms.chaos.judge.Checker.Hearing;
 import io.raftkms.chaos.judge.Judgement.Spread;
 import io.raftkms.chaos.judge.Observation.ObservationFiles;
-import io.raftkms.chaos.reports.MarkedPart;
 import io.raftkms.chaos.run.Options.Host;
 import io.raftkms.chaos.run.Run.Distance;
 import io.raftkms.chaos.run.Run.Plan;
@@ -32,8 +31,8 @@ import org.awaitility.core.ConditionTimeoutException;
  */
 public final class Liveness {
     private static final String USAGE =
-            "usage: [--rounds N] [--events E,E] [--loops new,old] [--rate R] [--out FILE] [--page FILE] [--commit TEXT]";
-    private static final String DEFAULTS = "--rounds 20 --events all --loops new,old --rate 100 --commit unknown";
+            "usage: [--rounds N] [--events E,E] [--loops new,old] [--rate R] [--out FILE]";
+    private static final String DEFAULTS = "--rounds 20 --events all --loops new,old --rate 100";
     /** Longer than any event here should take: the logs of such a run are kept. */
     private static final Duration WORTH_A_LOOK = Duration.ofSeconds(10);
 
@@ -203,49 +202,30 @@ public final class Liveness {
     }
 
     private static void tell(List<Measured> measured, Options options) throws IOException {
-        String commit = options.text("--commit");
-        String text = table(measured, commit, Host.text(), "");
+        String setUp = Host.text() + "; members: " + Program.find().runtime() + (Relays.WANTED ? ", with a relay" : "");
+        String text = table(measured, setUp);
         System.out.print(text);
         if (options.given("--out").isPresent()) {
             Files.writeString(Path.of(options.text("--out")), text);
         }
-        if (options.given("--page").isPresent()) {
-            Path file = Path.of(options.text("--page"));
-            MarkedPart times = new MarkedPart("times");
-            String page = Files.readString(file);
-            Files.writeString(file, times.replacedIn(page, table(measured, commit, Host.text(), times.in(page))));
-        }
     }
 
-    /**
-     * The measurements as a Markdown table, with a row for each event and a line above it.
-     *
-     * @param commit of the program
-     * @param host the machine
-     * @param before an earlier table, whose rows stay for events that were not measured now; may be empty
-     */
-    static String table(List<Measured> measured, String commit, String host, String before) {
+    /** The measurements as a Markdown table, with a row for each measured event and the set-up above it. */
+    static String table(List<Measured> measured, String setUp) {
         StringBuilder text = new StringBuilder(String.format(Locale.ROOT, """
-                On %s, members without warm-up and with the JVM's first compiler only. Median / worst of so many rounds, and votes lost.
+                %s. Pauses are median / worst.
 
-                | event | aimed at | new accept loop | rounds | lost | old accept loop | rounds | lost | commit |
-                |---|---|---|---|---|---|---|---|---|
-                """, host));
-        for (Event event : Event.values()) {
-            if (measured.stream().anyMatch(one -> one.event() == event)) {
-                text.append(String.format(
-                        Locale.ROOT,
-                        "| %s | %s | %s | %s | %s |%n",
-                        event,
-                        pair(event.median, event.worst),
-                        cells(measured, event, LoopKind.NEW),
-                        cells(measured, event, LoopKind.OLD),
-                        commit));
-            } else {
-                before.lines()
-                        .filter(line -> line.startsWith("| " + event + " |"))
-                        .forEach(line -> text.append(line).append('\n'));
-            }
+                | event | goal | new accept loop | rounds | lost votes | old accept loop | rounds | lost votes |
+                |---|---|---|---|---|---|---|---|
+                """, setUp));
+        for (Event event : measured.stream().map(Measured::event).distinct().toList()) {
+            text.append(String.format(
+                    Locale.ROOT,
+                    "| %s | %s | %s | %s |%n",
+                    event,
+                    pair(event.median, event.worst),
+                    cells(measured, event, LoopKind.NEW),
+                    cells(measured, event, LoopKind.OLD)));
         }
         return text.toString();
     }
@@ -256,7 +236,7 @@ public final class Liveness {
                 .findFirst()
                 .map(one -> (one.gaps().ascending().isEmpty()
                                 ? "none"
-                                : pair(one.gaps().median(), one.gaps().worst()) + (one.asAimed() ? "" : " (more)"))
+                                : pair(one.gaps().median(), one.gaps().worst()) + (one.asAimed() ? "" : " (above goal)"))
                         + " | " + one.gaps().ascending().size() + " | " + one.lost())
                 .orElse("| |");
     }

@@ -22,10 +22,10 @@ class LivenessTest {
         List<Measured> measured =
                 List.of(measured(LoopKind.NEW, 0, 580, 400, 1490), measured(LoopKind.OLD, 0, 580, 400, 1501));
 
-        assertThat(Liveness.table(measured, "abc", "here", ""))
-                .contains("On here")
+        assertThat(Liveness.table(measured, "here"))
+                .startsWith("here")
                 .endsWith("| leader crash (kill -9), another member holds the link | 0.60 / 1.50 s"
-                        + " | 0.58 / 1.49 s | 3 | 0 | 0.58 / 1.50 s (more) | 3 | 0 | abc |\n");
+                        + " | 0.58 / 1.49 s | 3 | 0 | 0.58 / 1.50 s (above goal) | 3 | 0 |\n");
     }
 
     @Test
@@ -35,17 +35,7 @@ class LivenessTest {
 
     @Test
     void leavesOpenWhatWasNotMeasured() {
-        assertThat(Liveness.table(List.of(measured(LoopKind.NEW, 0, 100)), "abc", "here", ""))
-                .endsWith(" | 0.10 / 0.10 s | 1 | 0 | | | | abc |\n");
-    }
-
-    @Test
-    void keepsTheRowsOfWhatWasMeasuredEarlierOnly() {
-        String other = "| " + Event.TRANSFER + " | 0.10 / 0.40 s | 0.05 / 0.07 s | 20 | 0 | | | | earlier |\n";
-        String same = "| " + Event.LEADER_KILLED + " | 0.60 / 1.50 s | 9.99 / 9.99 s | 20 | 0 | | | | earlier |\n";
-
-        assertThat(Liveness.table(List.of(measured(LoopKind.NEW, 0, 100)), "abc", "here", same + other))
-                .endsWith(" | 0.10 / 0.10 s | 1 | 0 | | | | abc |\n" + other)
-                .doesNotContain("9.99");
+        assertThat(Liveness.table(List.of(measured(LoopKind.NEW, 0, 100)), "here"))
+                .endsWith(" | 0.10 / 0.10 s | 1 | 0 | | | |\n");
     }
 }

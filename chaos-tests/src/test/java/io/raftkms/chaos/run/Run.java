@@ -113,7 +113,8 @@ public record Run(
                     ConsensusKey.threshold()
                                     .map(threshold -> "RAFTKMS_THRESHOLD=" + threshold + " ")
                                     .orElse("")
-                            + (Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again));
+                            + (GUESSING ? "RAFTKMS_GUESS_VOTES=yes " : "")
++ (Relays.WANTED ? "RAFTKMS_RELAYS=yes " + again : again));
         }
 
         public Plan {
