@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The table in docs/chaos.md must list exactly the scenarios of this package, with their scripts and whether CI runs
+ * The table in docs/internals/containers.md must list exactly the scenarios of this package, with their scripts and whether CI runs
  * them.
  */
 class ScenariosPageTest {
@@ -31,7 +31,7 @@ class ScenariosPageTest {
     @Test
     void everyScenarioThatIsPlayedIsListedWithItsScript() throws IOException {
         List<String> listed = new ArrayList<>();
-        for (String line : Files.readAllLines(MODULE.getParent().resolve("docs/chaos.md"))) {
+        for (String line : Files.readAllLines(MODULE.getParent().resolve("docs/internals/containers.md"))) {
             Matcher row = ROW.matcher(line);
             if (row.matches()) {
                 listed.add(row.group(1) + ": " + row.group(2).replace("`", "")

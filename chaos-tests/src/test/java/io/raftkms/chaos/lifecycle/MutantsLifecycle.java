@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.raftkms.chaos.cluster.Program;
 import io.raftkms.chaos.mutants.Mutants;
-import io.raftkms.chaos.mutants.MutantsPage.Row;
+import io.raftkms.chaos.mutants.Row;
 import io.raftkms.chaos.run.InCi;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Timeout;

@@ -23,32 +23,32 @@ final class DiskVariants {
         return List.of(
                 new Variant(
                         "mark-not-in-snapshots",
-                        "a snapshot has the mark of the enrolment",
+                        "Snapshots store the mark from the time of enrollment.",
                         markOfTheEnrolment(),
                         restart,
                         Set.of(Finding.START_CHECK)),
                 new Variant(
                         "watermark-after-write",
-                        "that, and the watermark is compared with what has just been written into it",
+                        "Snapshots store an old mark, and the watermark is overwritten before it is checked.",
                         Stream.concat(markOfTheEnrolment().stream(), writtenFirst().stream())
                                 .toList(),
                         restart,
                         Set.of("S2", "S3")),
                 new Variant(
                         "trusts-wiped-disk",
-                        "whoever says that it is fresh may join",
+                        "Any member that claims to be new may join.",
                         List.of(whoeverIsFresh()),
                         new OldDisk.Wiped(),
                         Set.of(Finding.S4)),
                 new Variant(
                         "trusts-raft-directory",
-                        "a member's own files are not held against its Raft directory, nor is what the others know",
+                        "An outdated Raft directory is not detected.",
                         ownFilesUnread(),
                         new OldDisk.RaftFromBefore(),
                         Set.of(Finding.S4)),
                 new Variant(
                         "hello-trusts-majority",
-                        "a majority of yes outweighs a refusal",
+                        "A majority can overrule one member's refusal of an outdated peer.",
                         majority(),
                         new OldDisk.OneRemembers(),
                         Set.of(Finding.S4)));

@@ -8,8 +8,6 @@ import io.raftkms.chaos.judge.Checker.Promise;
 import io.raftkms.chaos.judge.Judgement;
 import io.raftkms.chaos.judge.Observation;
 import io.raftkms.chaos.mutants.ChangedBuild.Edit;
-import io.raftkms.chaos.mutants.MutantsPage.Result;
-import io.raftkms.chaos.mutants.MutantsPage.Row;
 import io.raftkms.chaos.run.Options;
 import io.raftkms.chaos.run.Options.Host;
 import java.io.IOException;
@@ -33,9 +31,6 @@ import java.util.stream.Stream;
  * unknown name or option.
  */
 public final class Mutants {
-    private static final String USAGE = "usage: [--out DIR] [--commit TEXT] [--page FILE] [VARIANT...]; variants are: ";
-    private static final String DEFAULTS = "--out chaos-tests/target/mutants --commit unknown";
-
     private final Program program;
     private final Map<String, Ending> sound = new HashMap<>();
 
@@ -55,47 +50,29 @@ public final class Mutants {
         }
     }
 
-    private static boolean run(List<String> arguments) throws Exception {
-        int options = 0;
-        while (options < arguments.size() && arguments.get(options).startsWith("--")) {
-            options += 2;
-        }
-        options = Math.min(options, arguments.size());
-        String usage = USAGE + String.join(" ", names());
-        Options given =
-                Options.parse(usage, DEFAULTS, arguments.subList(0, options).toArray(String[]::new));
-        List<String> named = arguments.subList(options, arguments.size());
+    private static boolean run(List<String> named) throws Exception {
         for (String name : named) {
             if (!names().contains(name)) {
-                throw new IllegalArgumentException(name + "? " + usage);
+                throw new IllegalArgumentException("unknown variant " + name + "; choose from: " + String.join(" ", names()));
             }
         }
-        Path out = Path.of(given.text("--out"));
-        if (given.given("--page").isPresent()) {
-            Path page = Path.of(given.text("--page"));
-            String text = MutantsPage.of(out).text();
-            Files.writeString(page, MutantsPage.PART.replacedIn(Files.readString(page), text));
-            System.out.print(text);
-            return true;
-        }
-
         Mutants mutants = new Mutants(Program.find());
         List<String> wanted = named.isEmpty() ? names() : named;
         List<String> missed = new ArrayList<>();
         System.out.println(Row.heading());
         for (String name : wanted) {
-            if (!mutants.catches(name, given.text("--commit"), out)) {
+            if (!mutants.catches(name)) {
                 missed.add(name);
             }
         }
         System.out.println(
                 missed.isEmpty()
-                        ? "all " + wanted.size() + " caught; " + out
+                        ? "all " + wanted.size() + " caught"
                         : missed.size() + " NOT caught: " + String.join(" ", missed));
         return missed.isEmpty();
     }
 
-    private boolean catches(String name, String commit, Path out) throws IOException, InterruptedException {
+    private boolean catches(String name) throws IOException, InterruptedException {
         Row row;
         try {
             row = play(name);
@@ -106,14 +83,21 @@ public final class Mutants {
             failed.printStackTrace();
             return false;
         }
-        new Result(commit, Host.text(), row).write(out);
         System.out.println(row.text());
+        System.err.println("    " + variant(name).scene().what());
         row.details().forEach(line -> System.err.println("    " + line));
         return row.caught();
     }
 
     public static List<String> names() {
         return variants().stream().map(Variant::name).toList();
+    }
+
+    private static Variant variant(String name) {
+        return variants().stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("no variant " + name));
     }
 
     static List<Variant> variants() {
@@ -128,10 +112,7 @@ public final class Mutants {
      * @throws IllegalStateException if there is no such mutant, or it no longer fits the signer
      */
     public Row play(String name) throws Exception {
-        Variant variant = variants().stream()
-                .filter(one -> one.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException("no variant " + name));
+        Variant variant = variant(name);
         Scene scene = variant.scene();
         Ending broken = play(name, scene, variant.edits());
         Ending control = sound.get(scene.name());
@@ -180,7 +161,7 @@ public final class Mutants {
      * A mutant: a signer that is broken on purpose.
      *
      * @param name for the command line
-     * @param what is broken, as docs/chaos.md says it
+     * @param what is broken, as docs/internals/mutation-testing.md says it
      * @param edits break it. If a second safeguard would hide the effect, they remove both
      * @param scene shows the effect
      * @param caughtBy at least one of these must find it

@@ -29,37 +29,37 @@ final class ReleaseVariants {
         return List.of(
                 new Variant(
                         "signs-before-commit",
-                        "the reservation is submitted, and not waited for",
+                        "The leader signs without waiting for the commit.",
                         List.of(beforeCommit()),
                         alone,
                         Set.of("S1", "S2")),
                 new Variant(
                         "stale-leader",
-                        "without a commit the leader decides by what it has in its own memory",
+                        "A leader that cannot commit decides from its own memory.",
                         List.of(fromMemory()),
                         alone,
                         Set.of("S1", "S2")),
                 new Variant(
                         "decides-before-log",
-                        "the commit is waited for, but what counts is what the leader had decided when it was asked",
+                        "The leader waits for the commit, but uses its own earlier decision.",
                         List.of(beforeLog()),
                         atOnce,
                         Set.of("S1")),
                 new Variant(
                         "retry-cache",
-                        "requests for one place have one call id: Ratis answers the second by the outcome of the first",
+                        "Requests for one position share a call ID, so Ratis repeats the first answer.",
                         cachedByPosition(),
                         atOnce,
                         Set.of("S6")),
                 new Variant(
                         "extension-alone",
-                        "an extension is signed beside a precommit for nil, at the request and at the release",
+                        "A vote extension is signed for a nil precommit.",
                         extensionForNil(),
                         new AskedAgain(),
                         Set.of("S7")),
                 new Variant(
                         "signs-returned-guess",
-                        "a vote is signed from a guess that was returned; nothing looks whether the guess is still open",
+                        "A guess is signed after it was returned.",
                         List.of(
                                 new Edit(GUESSES, "!own.returned && ", ""),
                                 new Edit(GUESSES, "&& !isInLedger(own.guess);", "&& false;"),
@@ -70,7 +70,7 @@ final class ReleaseVariants {
                         Set.of("S1")),
                 new Variant(
                         "returns-signed-guess",
-                        "a guess is returned although its vote was signed; the signed vote is not made the mark",
+                        "A guess is returned after it was signed.",
                         List.of(
                                 new Edit(GUESSES, "own.signed = true;", ""),
                                 new Edit(
@@ -79,7 +79,7 @@ final class ReleaseVariants {
                         Set.of("S1")),
                 new Variant(
                         "any-raw-bytes",
-                        "raw bytes are signed whatever they are said to be",
+                        "Raw bytes of any kind are signed.",
                         List.of(unknownKind()),
                         new AskedForRawBytes(),
                         Set.of("S8")));

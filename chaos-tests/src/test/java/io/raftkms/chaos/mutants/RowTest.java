@@ -6,8 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.raftkms.chaos.mutants.Mutants.Ending;
 import io.raftkms.chaos.mutants.Mutants.Finding;
 import io.raftkms.chaos.mutants.Mutants.Variant;
-import io.raftkms.chaos.mutants.MutantsPage.Result;
-import io.raftkms.chaos.mutants.MutantsPage.Row;
 import io.raftkms.chaos.mutants.Scene.AskedAgain;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,8 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 class RowTest {
     private static final Ending CLEAN = ending(6);
 
-    @TempDir
-    private Path directory;
 
     private final Variant variant =
             new Variant("forgets", "it forgets", List.of(), new AskedAgain(), Set.of("S1", "S2"));
@@ -74,17 +70,5 @@ class RowTest {
 
         assertThat(Row.of(variant, late, CLEAN).caught()).isFalse();
         assertThat(Row.of(variant, slow, CLEAN).caught()).isFalse();
-    }
-
-    @Test
-    void isReadAsItWasWritten() throws IOException {
-        Result result = new Result("abc", "a machine", Row.of(variant, ending(8, new Finding("S1", "x", 2)), CLEAN));
-
-        result.write(directory);
-
-        assertThat(Result.read(directory, "forgets")).isEqualTo(result);
-        assertThatIllegalStateException()
-                .isThrownBy(() -> Result.read(directory, "another"))
-                .withMessageContaining("chaos-tests/suites/mutants another makes it");
     }
 }

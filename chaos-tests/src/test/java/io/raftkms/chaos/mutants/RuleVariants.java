@@ -34,32 +34,31 @@ final class RuleVariants {
         return List.of(
                 new Variant(
                         "reuses-new-timestamp",
-                        "a vote that was signed before is signed again, with the new time",
+                        "A repeated vote is signed again with its new timestamp.",
                         List.of(requestsOwnBytes()),
                         again,
                         Set.of("S1")),
                 new Variant(
                         "reuses-proposals",
-                        "a proposal that differs only in time gets the old signature",
+                        "A proposal that differs only in its timestamp gets the old signature.",
                         List.of(proposalsLikeVotes()),
                         again,
                         Set.of("S6")),
                 new Variant(
                         "reserve-before-kept",
-                        "what is above the mark is reserved before the kept reservations are looked at; nothing holds two"
-                                + " reservations of one place apart",
+                        "A position above the mark is reserved without a check of earlier reservations.",
                         reserveFirst(),
                         again,
                         Set.of("S1")),
                 new Variant(
                         "local-configuration",
-                        "how far a key may jump is read from the member's own surroundings",
+                        "The jump limit comes from each member's environment.",
                         List.of(localLimit()),
                         new DifferentRules(),
                         Set.of("S1", "S2")),
                 new Variant(
                         "older-rule",
-                        "one member decides entries of a new version by the rule of the version before",
+                        "One member applies the previous rule to entries of a new version.",
                         List.of(versionIgnored()),
                         new UpgradedRules(),
                         Set.of("S1", "S2")));

@@ -30,7 +30,7 @@ abstract class Scene {
 
     /**
      * @param name in a few words
-     * @param what happens, in sentences for docs/chaos.md
+     * @param what happens, in sentences
      */
     Scene(String name, String what) {
         this.name = name;

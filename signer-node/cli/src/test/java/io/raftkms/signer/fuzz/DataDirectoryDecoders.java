@@ -14,26 +14,26 @@ final class DataDirectoryDecoders {
         return List.of(
                 Decoder.of(
                         "identityFile",
-                        "identity.json; the checksum mended too",
+                        "identity.json; the checksum recomputed",
                         StoreDoor::identity,
                         store + "Identity",
                         store + "CheckedJson"),
-                Decoder.of("runFile", "run.json; the checksum mended too", StoreDoor::run, store + "RunRecord"),
-                Decoder.of("peersFile", "peers.json; the checksum mended too", StoreDoor::peers, store + "PeersFile"),
+                Decoder.of("runFile", "run.json; the checksum recomputed", StoreDoor::run, store + "RunRecord"),
+                Decoder.of("peersFile", "peers.json; the checksum recomputed", StoreDoor::peers, store + "PeersFile"),
                 Decoder.of(
                         "membersFile",
-                        "members.json; the checksum mended too",
+                        "members.json; the checksum recomputed",
                         StoreDoor::members,
                         store + "MembersFile"),
                 Decoder.of(
                         "watermark",
-                        "the watermark; its checksums mended too",
+                        "the watermark; its checksums recomputed",
                         StoreDoor::watermark,
                         store + "WatermarkFile",
                         store + "Watermark"),
                 Decoder.of(
                         "guesses",
-                        "the record of signed guesses; its checksums mended too",
+                        "the record of signed guesses; its checksums recomputed",
                         StoreDoor::guesses,
                         store + "SignedGuesses"),
                 Decoder.of("voteFile", "Ratis' vote file", StoreDoor::vote, store + "VoteDirectoryFsync"),
@@ -49,7 +49,7 @@ final class DataDirectoryDecoders {
                         .readTimes(DataFile.READERS),
                 Decoder.of(
                         "auditLine",
-                        "the audit; the hash mended too",
+                        "the audit; the hash recomputed",
                         AuditDoor::line,
                         "signer.service.audit.AuditLine"),
                 Decoder.of(

@@ -49,7 +49,7 @@ class DecodersTest {
                                         .map(read -> "`" + read.substring(read.lastIndexOf('.') + 1) + "`")
                                         .collect(Collectors.joining(", "))))
                 .collect(Collectors.joining("", "| decoder | bytes from | read by |\n|---|---|---|\n", ""));
-        GeneratedSection.assertUpToDate("testing.md", "decoders", table, DecodersTest.class);
+        GeneratedSection.assertUpToDate("internals/fuzzing.md", "decoders", table, DecodersTest.class);
     }
 
     /** Finds every class that calls one of {@link Readers}. If a class is in neither list, it needs a decoder here. */

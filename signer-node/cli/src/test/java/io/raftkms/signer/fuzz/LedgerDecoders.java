@@ -32,7 +32,7 @@ final class LedgerDecoders {
                         "consensus.ledger.CommandCodec"),
                 Decoder.of(
                         "snapshot",
-                        "snapshots; the checksum mended too",
+                        "snapshots; the checksum recomputed",
                         LedgerDecoders::snapshot,
                         "consensus.ledger.SnapshotCodec",
                         "consensus.ratis.LedgerSnapshots"),
