@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class LookUpPageTest {
     @Test
-    void pageIsWhatTheTablesSay() throws IOException {
-        GeneratedPage.assertUpToDate("messages.md", LookUpPage.text(StatesTest.states()), getClass());
+    void pageIsUpToDate() throws IOException {
+        GeneratedPage.assertUpToDate("reference/messages.md", LookUpPage.text(FailureState.readAll()), getClass());
     }
 }
