@@ -26,7 +26,7 @@ public sealed interface Answer {
     /**
      * Answers {@link Command.Return}.
      *
-     * @param ended whether exactly that guess was open until now
+     * @param ended whether that exact guess was open before the command
      */
     record Returned(boolean ended) implements Answer {}
 
@@ -38,7 +38,7 @@ public sealed interface Answer {
     record Enrolled(HeightRoundStep mark, boolean already) implements Answer {}
 
     /**
-     * Answers {@link Command.Enrol} for a key that is already enrolled with other values.
+     * Answers {@link Command.Enrol} for a key that is already enrolled with different values.
      *
      * @param mark the key's mark, unchanged
      */
@@ -47,7 +47,7 @@ public sealed interface Answer {
     /**
      * Answers {@link Command.Raise}.
      *
-     * @param already true if the mark was already there, so nothing changed
+     * @param already true if the mark was already at the requested position, so nothing changed
      */
     record Raised(HeightRoundStep mark, boolean already) implements Answer {}
 
@@ -70,8 +70,8 @@ public sealed interface Answer {
     /**
      * Answers {@link Command.Define}.
      *
-     * @param taken whether the ledger has these bytes now; false if the command replaces another definition than the
-     *     present one
+     * @param taken whether the ledger now holds these bytes; false if the definition that the command expected to
+     *     replace is not the current definition
      */
     record Defined(boolean taken) implements Answer {}
 
@@ -79,7 +79,7 @@ public sealed interface Answer {
      * Answers {@link Command.Rotate}.
      *
      * @param mark the new key's mark
-     * @param already true if the keys were rotated before, so nothing changed
+     * @param already true if the keys had already been rotated, so nothing changed
      */
     record Rotated(HeightRoundStep mark, boolean already) implements Answer {}
 
@@ -110,7 +110,7 @@ public sealed interface Answer {
     /**
      * Answers a command that the current state does not allow. The state is unchanged.
      *
-     * @param reason what prevents the command, and which other command helps
+     * @param reason why the command was refused, and which command can fix the problem
      * @param mark the key's mark; {@link HeightRoundStep#ZERO} if it has none
      */
     record Refused(String reason, HeightRoundStep mark) implements Answer {}

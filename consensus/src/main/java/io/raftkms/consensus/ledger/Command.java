@@ -12,7 +12,8 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
 /**
- * A command to the ledger in a log entry. The number of each kind is part of the log format: never change or reuse it.
+ * A ledger command, carried in a log entry. The number of each kind is part of the log format: never change or reuse
+ * it.
  */
 public sealed interface Command {
     /** The first version of entries that can hold this command. */
@@ -40,7 +41,7 @@ public sealed interface Command {
         }
     }
 
-    /** The first version for a key, or for one whose mark may be in {@link Doubt}. */
+    /** The first version that supports the key's type and, if {@code doubt} is set, unconfirmed marks. */
     private static int versionFor(KeyId key, boolean doubt) {
         int ofKey = KnownVersions.firstWith(key.publicKey().type());
         return doubt ? Math.max(ofKey, KnownVersions.firstWithUnconfirmedMarks()) : ofKey;
@@ -56,8 +57,9 @@ public sealed interface Command {
     /**
      * Asks for the right to sign.
      *
-     * @param connection identifies the node's connection over which the request came, for {@link
-     *     io.raftkms.consensus.rule.NodeEvidence}; 0 if it is not known, or if the request must not count as evidence
+     * @param connection identifies the node's connection on which the request arrived, for
+     *     {@link io.raftkms.consensus.rule.NodeEvidence}; 0 if it is not known, or if the request must not count as
+     *     evidence
      */
     record Reserve(KeyId key, Reservation reservation, long connection) implements OnKey {
         public Reserve {
@@ -83,7 +85,7 @@ public sealed interface Command {
     record Guess(KeyId key, io.raftkms.consensus.rule.Guess guess, ByteString signBytes) implements OnKey {
         public Guess {
             Objects.requireNonNull(key, "key");
-            new Reservation(guess.at(), signBytes); // fails if they are too long to be reserved
+            new Reservation(guess.at(), signBytes); // throws if the bytes are too long to be reserved
         }
 
         /** The guessed bytes with their position. */
@@ -97,7 +99,7 @@ public sealed interface Command {
         }
     }
 
-    /** Ends exactly this guess, of which nothing was and nothing will be signed. */
+    /** Withdraws this exact guess. The sender guarantees that the guessed bytes were not signed and never will be. */
     record Return(KeyId key, io.raftkms.consensus.rule.Guess guess) implements OnKey {
         public Return {
             Objects.requireNonNull(key, "key");
@@ -111,12 +113,13 @@ public sealed interface Command {
     }
 
     /**
-     * Allows a key to sign on a chain, above a first mark. Repeating it with equal values has no effect; with other
+     * Allows a key to sign on a chain, above a first mark. Repeating it with equal values has no effect; with different
      * values it is refused.
      *
-     * @param paused enrols the key already paused at every height, so that nothing can be signed before a separate
-     *     pause command. Does not change the pause of a key that is already enrolled
-     * @param withoutFile whether the floor is only the chain's height, so that nothing but {@link Confirm} confirms it
+     * @param paused whether the key starts out paused at every height. A separate pause command would leave a gap in
+     *     which the key could sign. Does not change the pause of a key that is already enrolled
+     * @param withoutFile whether the floor comes from the chain's height instead of a state file. Until a state file is
+     *     imported, only {@link Confirm} can confirm such a mark
      */
     record Enrol(KeyId key, Enrolment enrolment, boolean paused, boolean withoutFile) implements OnKey {
         public Enrol {
@@ -137,17 +140,18 @@ public sealed interface Command {
             return withoutFile ? KnownVersions.firstWithConfirmations() : versionFor(key, false);
         }
 
-        /** Enrols a key that may sign at once. */
+        /** Enrolls a key without pausing it. */
         public Enrol(KeyId key, Enrolment enrolment) {
             this(key, enrolment, false);
         }
     }
 
     /**
-     * Raises the mark of an enrolled key. The reservations stay.
+     * Raises the mark of an enrolled key. The reservations are kept.
      *
      * @param floor the new mark, with the bytes signed there if a signature proves them
-     * @param chainWaits whether an operator confirmed that the chain waits for this validator right above the mark
+     * @param chainWaits whether an operator confirmed that the chain is halted and waiting for this validator just
+     *     above the mark
      * @param lateFile whether the floor is from the state file that was missing when the key was taken over
      */
     record Raise(KeyId key, Enrolment.Floor floor, boolean chainWaits, boolean lateFile) implements OnKey {
@@ -189,13 +193,13 @@ public sealed interface Command {
     }
 
     /**
-     * Reports that the chain has committed a height at or above everything that another signer can have signed before
-     * the named entry. Confirms an unconfirmed mark, or a jump. The leader has read this from the chain; neither its
-     * clock nor the chain is known to the ledger.
+     * Confirms an unconfirmed mark or a jump. The command reports a height that the chain has committed. That height is
+     * at or above every height that another signer could have signed before log entry {@code since}. The leader
+     * determines this by reading the chain; the ledger itself has no access to the chain or to a clock.
      *
-     * @param since names what is confirmed, as {@link io.raftkms.consensus.rule.KeyState#awaitsConfirmation} gave it
-     *     before the chain was read
-     * @param height the committed height, from 1
+     * @param since identifies the mark or jump to confirm: the value that
+     *     {@link io.raftkms.consensus.rule.KeyState#awaitsConfirmation} returned before the leader read the chain
+     * @param height the committed height, at least 1
      */
     record Confirm(KeyId key, long since, long height) implements OnKey {
         public Confirm {
@@ -225,9 +229,9 @@ public sealed interface Command {
     }
 
     /**
-     * Writes a {@link Definition}, unless another one was written since its author read the ledger.
+     * Writes a {@link Definition}, unless the definition has changed since the sender read the ledger.
      *
-     * @param replaces {@link Definition#index} of the present definition of this name; 0 if there is none
+     * @param replaces {@link Definition#index} of the current definition with this name; 0 if there is none
      */
     record Define(String name, long replaces, ByteString signed) implements Command {
         public Define {
@@ -249,10 +253,10 @@ public sealed interface Command {
     }
 
     /**
-     * Replaces a key by a new one, because the chain does: seals the key, and enrols its successor.
+     * Follows a key rotation on the chain: seals the old key and enrolls its successor.
      *
-     * @param usedElsewhere whether a commit already has a signature of the successor, so that its mark needs a
-     *     confirmation
+     * @param usedElsewhere whether a commit on the chain already contains a signature by the successor. If so, the
+     *     successor's mark starts out unconfirmed
      */
     record Rotate(KeyId key, ConsensusPublicKey successor, boolean usedElsewhere) implements OnKey {
         public Rotate {
@@ -282,10 +286,11 @@ public sealed interface Command {
     /**
      * Allows a sealed key to sign here again.
      *
-     * @param floor the last position that the other signer signed in the meantime; above the seal
-     * @param neverUsedElsewhere whether the operator confirmed that no other signer ever used the key; then a floor
+     * @param floor the last position that the other signer signed in the meantime; must be above the seal
+     * @param neverUsedElsewhere whether the operator confirmed that no other signer ever used the key. If so, a floor
      *     exactly at the seal is enough
-     * @param withoutFile as in {@link Enrol}; then the floor may be below the seal, and the higher one counts
+     * @param withoutFile see {@link Enrol}. If set, the floor may be below the seal, and the higher of the two becomes
+     *     the mark
      */
     record Unseal(KeyId key, Enrolment.Floor floor, boolean neverUsedElsewhere, boolean withoutFile) implements OnKey {
         public Unseal {
@@ -330,9 +335,9 @@ public sealed interface Command {
     }
 
     /**
-     * Gives all new entries this version.
+     * Sets the version of all new entries.
      *
-     * @param version a version that this program knows; a member that does not know it halts
+     * @param version a version that this program supports; a member that does not support it exits
      */
     record FinalizeUpgrade(int version) implements Command {
         public FinalizeUpgrade {

@@ -10,13 +10,13 @@ import java.util.Arrays;
  * members that can decode an entry decode it to the same value.
  */
 public final class CommandCodec {
-    /** The longest entry in bytes: one with a {@link Definition}. */
+    /** The maximum size in bytes of an entry with a {@link Definition}, which is the largest kind of entry. */
     public static final int MAX_ENTRY_BYTES = Definition.MAX_BYTES + 256;
 
-    /** The same for all other entries; well above what the longest chain id, sign bytes and key need together. */
+    /** The maximum size of any other entry; well above the longest chain id, sign bytes and key combined. */
     private static final int MAX_BYTES_WITHOUT_DEFINITION = 4096;
 
-    /** The same for version 1, which has only short keys. */
+    /** The maximum size of an entry of version 1, which supports only short keys. */
     private static final int MAX_BYTES_OF_VERSION_1 = 2048;
 
     private CommandCodec() {}

@@ -156,7 +156,8 @@ final class CommandRecords {
             case ROTATE ->
                 new Command.Rotate(
                         WireValues.keyId(wire.getRotate().getKey()),
-                        // A successor on another chain is encoded differently afterwards, which CommandCodec refuses.
+                        // If the successor names a different chain, re-encoding yields different bytes, so CommandCodec
+                        // rejects the entry.
                         WireValues.keyId(wire.getRotate().getSuccessor()).publicKey(),
                         wire.getRotate().getUsedElsewhere());
             case PAUSE ->

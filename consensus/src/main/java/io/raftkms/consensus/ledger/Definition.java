@@ -3,18 +3,18 @@ package io.raftkms.consensus.ledger;
 import com.google.protobuf.ByteString;
 
 /**
- * A definition of a chain or a relay, as the ledger keeps it. The ledger neither reads nor verifies it, and no decision
- * on a signature depends on it. A definition is replaced, but never deleted.
+ * A definition of a chain or a relay, as stored in the ledger. The ledger neither reads nor verifies it, and no signing
+ * decision depends on it. A definition can be replaced, but is never deleted.
  *
  * @param name up to 64 letters, digits, hyphens, underscores and dots; the first is a letter
- * @param index log index of the entry that wrote it, from 1
+ * @param index log index of the entry that wrote it, starting at 1
  * @param signed the definition with the signature of a member; 1 to {@link #MAX_BYTES} bytes
  */
 public record Definition(String name, long index, ByteString signed) {
     /** Enough for the longest public key, and a certificate with an RSA key. */
     public static final int MAX_BYTES = 12 * 1024;
 
-    /** The most definitions that a ledger can hold; this limits the size of snapshots. */
+    /** The maximum number of definitions that a ledger can hold; this limits the size of snapshots. */
     public static final int MAX_COUNT = 1024;
 
     public Definition {

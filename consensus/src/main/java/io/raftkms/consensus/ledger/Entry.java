@@ -6,7 +6,8 @@ import java.util.Objects;
 /**
  * A command as it is stored in the log.
  *
- * @param version the version of the rule that decides it: the one in force when it was submitted
+ * @param version the version of the rule that decides the command; this is the version that was in effect when the
+ *     command was submitted
  */
 public record Entry(int version, Command command) {
     public Entry {

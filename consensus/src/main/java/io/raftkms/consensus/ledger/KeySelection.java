@@ -32,7 +32,7 @@ public sealed interface KeySelection {
         }
     }
 
-    /** Every key that is enrolled when the command is applied, but none that is enrolled later. */
+    /** Every key that is enrolled when the command is applied. Keys that are enrolled later are not affected. */
     record Every() implements KeySelection {
         @Override
         public boolean includes(KeyId key) {

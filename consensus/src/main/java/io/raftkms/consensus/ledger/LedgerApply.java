@@ -26,39 +26,40 @@ import java.util.function.UnaryOperator;
  *   <tr><th>command<th>state<th>answer<th>change
  *   <tr><td>noop<td>any<td>done<td>none
  *   <tr><td>reserve<td>{@link DoubleSignRule} says reserve<td>decided: reserve<td>mark and reservation
- *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none; above an unconfirmed
- *       mark or beyond the jump limit, what the request shows about the chain
- *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark stays
+ *   <tr><td>reserve<td>the rule says anything else<td>decided: the rule's decision<td>none, except that a request
+ *       above an unconfirmed mark or beyond the jump limit is recorded as evidence of the chain's height
+ *   <tr><td>guess<td>{@link DoubleSignRule#allowsGuess}<td>guessed<td>an open guess; the mark does not move
  *   <tr><td>guess<td>anything else<td>not taken<td>none
- *   <tr><td>return<td>exactly that guess is open<td>returned<td>its bytes are not reserved any more
+ *   <tr><td>return<td>that exact guess is open<td>returned<td>its bytes are no longer reserved
  *   <tr><td>return<td>anything else<td>nothing to return<td>none
- *   <tr><td>enrol<td>key sealed<td>refused<td>none
- *   <tr><td>enrol<td>key enrolled, equal values<td>enrolled already, with the current mark<td>none
- *   <tr><td>enrol<td>key enrolled, other values<td>refused<td>none
- *   <tr><td>enrol<td>floor whose bytes are for another chain or position<td>refused<td>none
- *   <tr><td>enrol<td>ledger already has the maximum number of keys<td>refused<td>none
- *   <tr><td>enrol<td>key not enrolled<td>enrolled<td>key with its first mark, in doubt, paused if requested;
- *       without a state file, {@link MarkTrust#WITHOUT_FILE}
+ *   <tr><td>enroll<td>key sealed<td>refused<td>none
+ *   <tr><td>enroll<td>key enrolled, equal values<td>already enrolled, with the current mark<td>none
+ *   <tr><td>enroll<td>key enrolled, different values<td>refused<td>none
+ *   <tr><td>enroll<td>floor whose bytes are for a different chain or position<td>refused<td>none
+ *   <tr><td>enroll<td>ledger already has the maximum number of keys<td>refused<td>none
+ *   <tr><td>enroll<td>key not enrolled<td>enrolled<td>adds the key with an unconfirmed first mark, paused if
+ *       requested; without a state file, the trust level is {@link MarkTrust#WITHOUT_FILE}
  *   <tr><td>raise, lower, seal, unseal, confirm, distrust<td colspan=3>{@link MarkCommands}
  *   <tr><td>rotate<td colspan=3>{@link Rotation}
- *   <tr><td>enrol, unseal, rotate<td>the key's other form may sign, or has a higher mark: {@link TwinKeys}
- *       <td>refused<td>none
+ *   <tr><td>enroll, unseal, rotate<td>the key is also enrolled in its other form, which is not sealed or has a higher
+ *       mark; see {@link TwinKeys}<td>refused<td>none
  *   <tr><td>pause, resume<td>selection contains no key<td>refused<td>none
  *   <tr><td>pause<td>any<td>the keys<td>the stricter of this pause and the existing one
- *   <tr><td>resume<td>any<td>the keys<td>no pause; doubt, if another signer was seen to use the key; what was
- *       learned about the chain before the pause no longer counts
- *   <tr><td>define<td>the ledger has an earlier version, or is full<td>refused<td>none
- *   <tr><td>define<td>it has these bytes under this name<td>taken<td>none
- *   <tr><td>define<td>it has the definition that the command replaces<td>taken<td>the definition
+ *   <tr><td>resume<td>any<td>the keys<td>ends the pause and discards earlier evidence about the chain; the mark
+ *       becomes unconfirmed if another signer was seen using the key
+ *   <tr><td>define<td>the ledger has a version without definitions, or is full<td>refused<td>none
+ *   <tr><td>define<td>the ledger already holds these bytes under this name<td>taken<td>none
+ *   <tr><td>define<td>the command names the current definition as the one to replace<td>taken<td>the definition
  *   <tr><td>define<td>anything else<td>not taken<td>none
- *   <tr><td>finalize upgrade<td>entries already have that version<td>upgraded already<td>none
- *   <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; doubt in
- *       the marks of keys that have signed nothing here
+ *   <tr><td>finalize upgrade<td>entries already have that version<td>already upgraded<td>none
+ *   <tr><td>finalize upgrade<td>entries have an earlier version<td>upgraded<td>version of new entries; if the
+ *       upgrade introduces unconfirmed marks, the marks of keys that have signed nothing here become unconfirmed
  *   <tr><td>finalize upgrade<td>entries have a later version<td>refused<td>none
  * </table>
  *
- * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}, jumps and
- * confirmations with a ledger of version {@link KnownVersions#firstWithConfirmations()}.
+ * <p>Unconfirmed marks ({@link Doubt}) require an entry of at least version
+ * {@link KnownVersions#firstWithUnconfirmedMarks()}. Jumps and confirmations require a ledger of at least version
+ * {@link KnownVersions#firstWithConfirmations()}.
  */
 final class LedgerApply {
     private LedgerApply() {}
@@ -127,7 +128,7 @@ final class LedgerApply {
         if (before.isEmpty() || !(reserved || unconfirmed)) {
             return noMove(state, answer);
         }
-        // Where a guess is open, the bytes of the guess.
+        // If the position has an open guess, the granted bytes are the guessed bytes, not the requested bytes.
         Reservation granted = decision instanceof Decision.Reserve reserve ? reserve.reservation() : request;
         KeyState next = before.get().doubt().isPresent()
                 ? before.get().asked(granted, reserved, command.connection())
@@ -209,11 +210,11 @@ final class LedgerApply {
         return noMove(next, new Answer.Pauses(now));
     }
 
-    /** @param since as in {@link Doubt}; 0 in a ledger without confirmations */
+    /** @param since see {@link Doubt#since}; 0 if the ledger's version does not support confirmations */
     private static KeyState resumed(KeyState key, long since) {
         KeyState next = key.with(Optional.empty());
         if (key.pause().filter(Pause::copiedKey).isPresent()) {
-            // The other signer may have signed since, above everything that was seen of it.
+            // The other signer may have kept signing above the last position at which it was seen.
             return next.doubted(MarkTrust.NONE, since);
         }
         return key.pause().isPresent() && since > 0 ? next.withoutEvidence(since) : next;
@@ -260,7 +261,8 @@ final class LedgerApply {
         if (state.version() < KnownVersions.firstWithUnconfirmedMarks()
                 && version >= KnownVersions.firstWithUnconfirmedMarks()) {
             for (KeyState key : state.keys()) {
-                // What was signed here shows that no other signer had the key: the chain has accepted it since.
+                // A key that has signed here stays confirmed: the chain has since accepted its signatures, which shows
+                // that no other signer was using the key.
                 if (key.unused()) {
                     next = next.with(key.doubted(MarkTrust.in(key.enrolment(), false), next.since(index)));
                 }

@@ -28,7 +28,7 @@ public final class LedgerState {
     /** Nothing is enrolled. */
     public static final LedgerState EMPTY = new LedgerState(1, List.of(), Collections.emptySortedMap());
 
-    /** The most keys that a ledger can hold; this limits the size of snapshots. */
+    /** The maximum number of keys that a ledger can hold; this limits the size of snapshots. */
     public static final int MAX_KEYS = 1024;
 
     private final int version;
@@ -42,10 +42,10 @@ public final class LedgerState {
     }
 
     /**
-     * @param version of new entries
-     * @param ascending states of different keys, ascending by key
-     * @throws IllegalArgumentException if they are not in ascending order, if there are more than {@link #MAX_KEYS}, if
-     *     the version is unknown, or if a key has something that this version does not have
+     * @param version the version of new entries
+     * @param ascending one state per key, sorted by key
+     * @throws IllegalArgumentException if the states are not in ascending order, if there are more than
+     *     {@link #MAX_KEYS}, if the version is unknown, or if a key uses a feature that this version does not support
      */
     static LedgerState of(int version, List<KeyState> ascending) {
         Entry.requireKnown(version);
@@ -81,7 +81,7 @@ public final class LedgerState {
         return new LedgerState(version, List.copyOf(ascending), Collections.emptySortedMap());
     }
 
-    /** The version of new entries: the newest one that all members know, as confirmed by an operator. */
+    /** The version of new entries: the newest version that all members support, as confirmed by an operator. */
     public int version() {
         return version;
     }
@@ -92,13 +92,16 @@ public final class LedgerState {
         return place < 0 ? Optional.empty() : Optional.of(ascending.get(place));
     }
 
-    /** Whether a key is sealed, and this other key is enrolled on its chain, as after a {@link Command.Rotate}. */
+    /**
+     * Whether the key is sealed and the successor is enrolled on the same chain, as is the case after a
+     * {@link Command.Rotate}.
+     */
     public boolean hasRotated(KeyId key, ConsensusPublicKey successor) {
         return key(key).filter(KeyState::sealed).isPresent()
                 && key(new KeyId(key.chainId(), successor)).isPresent();
     }
 
-    /** All enrolled keys, ascending by chain id, then key. */
+    /** All enrolled keys, sorted by chain id and then by key. */
     public List<KeyState> keys() {
         return ascending;
     }
@@ -109,25 +112,27 @@ public final class LedgerState {
     }
 
     /**
-     * Applies a committed entry to this state. Only this and loading a snapshot lead to a new state.
+     * Applies a committed entry to this state. The only other way to obtain a new state is to load a snapshot.
      *
-     * @param index the entry's index in the log, from 1
+     * @param index the entry's index in the log, starting at 1
      */
     public Transition apply(Entry entry, long index) {
         return LedgerApply.apply(this, entry, index);
     }
 
     /**
-     * Answers a request from applied state, without a log entry, where that is possible: the same bytes were already
-     * reserved, the request conflicts with reserved bytes, or its bytes are malformed. Returns empty if the request
-     * needs a log entry: if it would be reserved, or if it would be refused for a reason that an entry not yet applied
-     * here may have removed. A regression is such a reason, because after a lowering the same request is reserved. Uses
-     * the rule version of new entries, not the newest version that this program knows: until an upgrade is finalized,
-     * members that still run the previous release must give the same answers.
+     * Tries to answer a request from the applied state, without a log entry. This is possible if the request can reuse
+     * reserved bytes, conflicts with reserved bytes, or is malformed.
      *
-     * <p>An entry that is not yet applied can remove a conflict too, if it is a lowering that forgets reservations.
-     * Conflicts are nevertheless answered here: they show that two nodes use one key, even while nothing can be
-     * committed.
+     * <p>Returns empty if the request needs a log entry. That is the case if the request would be reserved, or if its
+     * refusal could be overturned by an entry that this member has not applied yet. For example, a request that is a
+     * regression now would be reserved after a lowering.
+     *
+     * <p>Uses the rule version of new entries, not the newest version that this program supports. Until an upgrade is
+     * finalized, members that still run the previous release must give the same answers.
+     *
+     * <p>An unapplied entry can also remove a conflict, if it is a lowering that forgets reservations. Conflicts are
+     * answered here anyway, so that two nodes using the same key are detected even while nothing can be committed.
      */
     public Optional<Decision> preview(KeyId key, Reservation request) {
         Decision decision = DoubleSignRule.decide(version, key(key), request);
@@ -172,17 +177,17 @@ public final class LedgerState {
         return StateCodec.decode(encoded);
     }
 
-    /** Whether this ledger has confirm commands and jumps. */
+    /** Whether this ledger's version supports confirm commands and jumps. */
     public boolean hasConfirmations() {
         return version >= KnownVersions.firstWithConfirmations();
     }
 
-    /** What an unconfirmed mark records of the entry at this index: see {@link Doubt#since}. */
+    /** The value of {@link Doubt#since} for a mark that becomes unconfirmed at the given log index. */
     long since(long index) {
         return hasConfirmations() ? index : 0;
     }
 
-    /** This state with another version for new entries. */
+    /** This state with a different version for new entries. */
     LedgerState withVersion(int next) {
         return of(next, ascending).withDefinitions(definitions.values());
     }
@@ -202,7 +207,8 @@ public final class LedgerState {
     /**
      * This state with definitions added or replaced.
      *
-     * @throws IllegalArgumentException if its version has none, or there are too many
+     * @throws IllegalArgumentException if the ledger's version does not support definitions, or there are too many
+     *     definitions
      */
     LedgerState withDefinitions(Collection<Definition> changed) {
         if (changed.isEmpty()) {

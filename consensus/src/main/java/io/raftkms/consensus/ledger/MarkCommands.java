@@ -15,50 +15,58 @@ import io.raftkms.protocol.signbytes.Step;
 import java.util.Optional;
 
 /**
- * Applies the operator commands that change the mark of an enrolled key. The first row that matches decides. Every
- * command is refused if the key is not enrolled, or if it has a floor with sign bytes that are for another position or
+ * Applies the operator commands that change the mark of an enrolled key. The first matching row applies. Every command
+ * is refused if the key is not enrolled, or if it has a floor with sign bytes that are for a different position or
  * chain.
  *
  * <table>
  *   <caption>Commands</caption>
  *   <tr><th>command<th>state<th>answer<th>change
  *   <tr><td>raise<td>sealed<td>refused<td>none
- *   <tr><td>raise, the chain waits<td>taken over without a state file<td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without one, and the file may be the export of an earlier seal
+ *   <tr><td>raise with {@code chainWaits}<td>taken over without a state file<td>refused<td>none
+ *   <tr><td>raise, late file<td>taken over without a state file, and the late file may be this cluster's own export
+ *       from an earlier seal<td>refused<td>none
+ *   <tr><td>raise, late file<td>taken over without a state file, and the late file is far below the mark
  *       <td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without one, and the file is far below the mark<td>refused<td>none
- *   <tr><td>raise, late file<td>taken over without one<td>raised<td>the higher of both marks, in doubt as after
- *       any raise
- *   <tr><td>raise<td>mark already there, with the same bytes or none given<td>raised already<td>none; trust in
- *       the mark, if the chain is halted
- *   <tr><td>raise<td>mark already there or above<td>refused<td>none
- *   <tr><td>raise<td>other bytes reserved there<td>refused: conflict<td>none
- *   <tr><td>raise<td>mark below<td>raised<td>mark, in doubt; reservations stay
+ *   <tr><td>raise, late file<td>taken over without a state file<td>raised<td>the higher of mark and floor,
+ *       unconfirmed as after any raise
+ *   <tr><td>raise<td>mark already at the floor, with the same bytes or none given<td>already raised<td>none,
+ *       except that {@code chainWaits} gives an unconfirmed mark {@link MarkTrust#WAITING_CHAIN}
+ *   <tr><td>raise<td>mark at or above the floor<td>refused<td>none
+ *   <tr><td>raise<td>different bytes reserved at the floor<td>refused: conflict<td>none
+ *   <tr><td>raise<td>mark below the floor<td>raised<td>new mark, unconfirmed; reservations are kept
  *   <tr><td>lower<td>sealed, or not paused at every height<td>refused<td>none
- *   <tr><td>lower<td>last lowering already set the mark there<td>lowered already<td>none
- *   <tr><td>lower<td>not below the mark, or below a lifted seal<td>refused<td>none
- *   <tr><td>lower<td>below what the reservations cover, without the option to forget them<td>refused<td>none
+ *   <tr><td>lower<td>last lowering already set the mark to the target<td>already lowered<td>none
+ *   <tr><td>lower<td>target not below the mark, or below a lifted seal<td>refused<td>none
+ *   <tr><td>lower<td>target below the range that the reservations cover, without the option to forget them
+ *       <td>refused<td>none
  *   <tr><td>lower<td>otherwise<td>lowered<td>mark; reservations stay binding, or are forgotten
- *   <tr><td>seal<td>sealed<td>sealed already<td>none
+ *   <tr><td>seal<td>sealed<td>already sealed<td>none
  *   <tr><td>seal<td>any<td>sealed<td>seal; the mark is raised to the highest reservation
  *   <tr><td>unseal<td>not sealed<td>refused<td>none
  *   <tr><td>unseal without a file<td>sealed<td>unsealed<td>the higher of seal and floor,
  *       {@link MarkTrust#WITHOUT_FILE}; earlier reservations are dropped
- *   <tr><td>unseal<td>floor above the seal<td>unsealed<td>mark, in doubt; earlier reservations are dropped
+ *   <tr><td>unseal<td>floor above the seal<td>unsealed<td>new mark, unconfirmed; earlier reservations are dropped
  *   <tr><td>unseal<td>floor at the seal, never used elsewhere, no conflicting bytes<td>unsealed<td>seal lifted;
- *       the mark is in doubt
+ *       the mark is unconfirmed
  *   <tr><td>unseal<td>anything else<td>refused<td>none
- *   <tr><td>confirm<td>sealed; paused for that height; nothing awaits a confirmation under the named index
+ *   <tr><td>confirm<td>sealed, paused for that height, or no unconfirmed mark or jump has the quoted index
  *       <td>refused<td>none
- *   <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and at least at the end of the height
- *   <tr><td>distrust<td>sealed, or any other<td>done<td>the mark is unconfirmed, and nothing above it is trusted
+ *   <tr><td>confirm<td>otherwise<td>confirmed<td>the mark is confirmed, and is raised to the end of that height
+ *       if it is lower
+ *   <tr><td>distrust<td>any, even sealed<td>done<td>the mark becomes unconfirmed, and nothing above it is signed
+ *       until it is confirmed
  * </table>
  *
- * Only confirm, a late file, and an unsealing with a file above the seal end {@link MarkTrust#WITHOUT_FILE}.
- * {@link Doubt} begins with entries of version {@link KnownVersions#firstWithUnconfirmedMarks()}.
+ * <p>Only three commands end {@link MarkTrust#WITHOUT_FILE}: confirm, raise with a late file, and unseal with a file
+ * above the seal. A late file is the state file that was missing when the key was taken over. Unconfirmed marks
+ * ({@link Doubt}) require an entry of at least version {@link KnownVersions#firstWithUnconfirmedMarks()}.
  */
 final class MarkCommands {
-    /** How many heights a late state file may be below the mark: the old signer was stopped at about that height. */
+    /**
+     * The maximum distance of a late state file below the mark, in heights. The old signer was stopped at about the
+     * height of the mark.
+     */
     private static final long LATE_FILE_BELOW = 10;
 
     private MarkCommands() {}
@@ -134,9 +142,12 @@ final class MarkCommands {
                 state, origin.doubted(key.raised(floor), command.chainWaits()), new Answer.Raised(floor.at(), false));
     }
 
-    /** The mark is the chain's height at the take-over, so the old signer's last vote is often below it. */
+    /**
+     * Imports the state file that was missing when the key was taken over. The mark was set to the chain's height at
+     * that time, so the old signer's last vote is often below the mark.
+     */
     private static Transition lateFile(LedgerState state, KeyState key, Enrolment.Floor floor, Origin origin) {
-        // The export for tmkms can name a proposal above the seal, which nobody has signed.
+        // A state file exported for tmkms can name a proposal above the seal that was never signed.
         boolean unproven =
                 floor.at().step() == Step.PROPOSAL && floor.signBytes().isEmpty();
         if (key.seal()
@@ -164,7 +175,10 @@ final class MarkCommands {
         return moved(state, key.raised(floor).withStateFile(origin.since()), new Answer.Raised(floor.at(), false));
     }
 
-    /** Handles a raise, after a lowering, to a position that is already reserved: the reserved bytes never change. */
+    /**
+     * Raises the mark to a position that is already reserved, for example after a lowering. The reserved bytes never
+     * change.
+     */
     private static Transition raiseToReservation(
             LedgerState state, KeyState key, Enrolment.Floor floor, Origin origin) {
         if (!bytesAt(key, floor.at()).equals(floor.signBytes().get())) {
@@ -257,7 +271,8 @@ final class MarkCommands {
         }
         int order = floor.at().compareTo(key.mark());
         if (command.withoutFile()) {
-            // The seal of a new chain can be at height 0, but then the floor is above it.
+            // On a new chain the seal can be at height 0, which is not a valid floor. In that case the given floor is
+            // always above the seal.
             KeyState next = key.readmitted(order > 0 ? floor : new Enrolment.Floor(key.mark(), Optional.empty()));
             return moved(state, next.doubted(MarkTrust.WITHOUT_FILE, origin.since()), new Answer.Unsealed(next.mark()));
         }
@@ -298,16 +313,16 @@ final class MarkCommands {
         if (key.mark().compareTo(passed) >= 0) {
             return unchanged(state.with(key.confirmed(command.height())), new Answer.Confirmed(key.mark()));
         }
-        // The old signer may have signed in a later round of this height than the mark is in.
+        // The old signer may have signed at this height in a later round than the mark's round.
         KeyState next =
                 key.raised(new Enrolment.Floor(passed, Optional.empty())).confirmed(command.height());
         return moved(state, next, new Answer.Confirmed(passed));
     }
 
     /**
-     * The entry that sets a mark from outside.
+     * The log entry that sets a mark from an external source.
      *
-     * @param since as in {@link Doubt}
+     * @param since see {@link Doubt#since}
      */
     private record Origin(int version, long since) {
         KeyState doubted(KeyState key, boolean chainWaits) {
@@ -316,7 +331,10 @@ final class MarkCommands {
         }
     }
 
-    /** Why an entry of this version cannot have the bytes of the floor; empty if it can, or if the floor has none. */
+    /**
+     * Returns the reason why the floor's sign bytes are invalid in an entry of the given version. Returns empty if they
+     * are valid, or if the floor has no sign bytes.
+     */
     static Optional<String> faultOfBytes(int version, KeyId key, Enrolment.Floor floor) {
         return floor.signBytes()
                 .map(bytes -> new Reservation(floor.at(), bytes))

@@ -6,10 +6,10 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
 /**
- * An entry set the mark of a key. The watermark records this.
+ * Reports that an entry set the mark of a key, so that the watermark file can record it.
  *
  * @param at the new mark
- * @param signBytes the bytes reserved at it; empty if none are known
+ * @param signBytes the bytes reserved at the new mark; empty if none are known
  */
 public record MarkMove(KeyId key, HeightRoundStep at, ByteString signBytes, MarkMoveKind kind) {
 

@@ -4,7 +4,7 @@ package io.raftkms.consensus.ledger;
 public enum MarkMoveKind {
     /** A reservation, which always raises the mark. */
     RESERVE,
-    /** An enrolment: the key's first mark. */
+    /** An enrollment: the key's first mark. */
     ENROL,
     /** An operator's command on an enrolled key: raise, lower, seal, unseal. */
     SET

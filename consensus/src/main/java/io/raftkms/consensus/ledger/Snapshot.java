@@ -5,8 +5,8 @@ import java.util.Objects;
 /**
  * A ledger state, with the position of the last log entry that it includes.
  *
- * @param term Raft term of that entry, from 0
- * @param index Raft index of that entry, from 0
+ * @param term Raft term of that entry, starting at 0
+ * @param index Raft index of that entry, starting at 0
  */
 public record Snapshot(LedgerState state, long term, long index) {
     public Snapshot {

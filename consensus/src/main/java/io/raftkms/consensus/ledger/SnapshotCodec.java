@@ -9,15 +9,15 @@ import java.util.Arrays;
  * The file format of snapshots; numbers are big-endian:
  *
  * <table>
- * <caption>Layout</caption>
- * <tr><th>offset<th>bytes<th>what
- * <tr><td>0<td>8<td>magic {@code RAFTKMSL}
- * <tr><td>8<td>4<td>format version
- * <tr><td>12<td>8<td>term of the last entry included
- * <tr><td>20<td>8<td>index of the last entry included
- * <tr><td>28<td>4<td>length n of the state
- * <tr><td>32<td>n<td>state, in the encoding that its hash covers
- * <tr><td>32 + n<td>32<td>SHA-256 of all bytes before it
+ *   <caption>Layout</caption>
+ *   <tr><th>offset<th>bytes<th>content
+ *   <tr><td>0<td>8<td>magic {@code RAFTKMSL}
+ *   <tr><td>8<td>4<td>format version
+ *   <tr><td>12<td>8<td>term of the last entry included
+ *   <tr><td>20<td>8<td>index of the last entry included
+ *   <tr><td>28<td>4<td>length n of the state
+ *   <tr><td>32<td>n<td>state, in the encoding that its hash covers
+ *   <tr><td>32 + n<td>32<td>SHA-256 of all bytes before it
  * </table>
  *
  * <p>A snapshot has exactly one encoding. Every version begins with magic and version; the rest may differ between
@@ -28,8 +28,8 @@ public final class SnapshotCodec {
     public static final int FORMAT_VERSION = 1;
 
     /**
-     * The largest snapshot in bytes: the maximum number of keys, each with the longest possible bytes in every
-     * reservation.
+     * The maximum size of a snapshot in bytes. It allows for the maximum number of keys, each with the longest possible
+     * bytes in every reservation.
      */
     public static final int MAX_SNAPSHOT_BYTES = 32 << 20;
 

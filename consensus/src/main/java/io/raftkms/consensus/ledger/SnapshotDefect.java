@@ -1,10 +1,10 @@
 package io.raftkms.consensus.ledger;
 
-/** The kind of problem. */
+/** The reason why a snapshot cannot be read. */
 public enum SnapshotDefect {
-    /** The first bytes are not those of a snapshot: this is another kind of file. */
+    /** The magic bytes do not match, so the file is not a snapshot. */
     NOT_A_SNAPSHOT,
-    /** Written by another version of the program, probably a newer one. */
+    /** Written by a different version of the program, probably a newer one. */
     UNKNOWN_VERSION,
     /** Too short, too long or with a wrong checksum: the file changed after it was written. */
     DAMAGED,

@@ -40,7 +40,7 @@ final class StateCodec {
         return wire.build().toByteArray();
     }
 
-    /** @throws IllegalArgumentException if {@link #encode} does not give these bytes for any state */
+    /** @throws IllegalArgumentException if the bytes are not the result of {@link #encode} for any state */
     static LedgerState decode(byte[] bytes) {
         LedgerState state;
         try {

@@ -9,17 +9,19 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
- * Keeps one validator from having two marks. The compressed and the uncompressed secp256k1eth key of one secret make
- * the same signatures, but are two {@link KeyId}s. So one of them may sign on a chain only if the other is sealed
- * there, at or below its mark. Both types begin with version 4, so no older entry is affected.
+ * Prevents one validator from having two independent marks. The compressed and uncompressed secp256k1eth forms of a
+ * private key produce the same signatures, but have different {@link KeyId}s. One form may therefore sign on a chain
+ * only if the other form, when enrolled there, is sealed at or below the first form's mark. Both key types were
+ * introduced in version 4, so older entries are not affected.
  */
 final class TwinKeys {
     private TwinKeys() {}
 
     /**
-     * Returns the transition of a command that lets a key sign, or a refusal in its place.
+     * Checks a command that would let a key sign. Returns the wanted transition if it is allowed, and a refusal
+     * otherwise.
      *
-     * @param refusal makes the command's answer from a reason and the key's present mark
+     * @param refusal creates the command's answer from a reason and the key's current mark
      */
     static Transition guard(
             LedgerState before, KeyId key, Transition wanted, BiFunction<String, HeightRoundStep, Answer> refusal) {

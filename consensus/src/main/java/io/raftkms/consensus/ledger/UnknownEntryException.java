@@ -1,8 +1,9 @@
 package io.raftkms.consensus.ledger;
 
 /**
- * This program does not fully understand a log entry: it has a newer version or an unknown kind, or it is damaged. The
- * member must end before it signs anything more, because its ledger would differ from those of the other members.
+ * Thrown if this program cannot fully decode a log entry: the entry has a newer version or an unknown kind, or it is
+ * damaged. The member must exit before it signs anything more, because its ledger would differ from the other members'
+ * ledgers.
  */
 public final class UnknownEntryException extends Exception {
     private static final long serialVersionUID = 1L;

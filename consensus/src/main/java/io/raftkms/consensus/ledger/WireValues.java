@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Converts the values that occur in both entries and snapshots to protobuf records and back. Decoding throws {@link
- * IllegalArgumentException} for impossible values. The codecs detect any additional content of a record by encoding the
- * result again.
+ * Converts the values that occur in both entries and snapshots to protobuf records and back. Decoding throws
+ * {@link IllegalArgumentException} for invalid values. The codecs detect extra content in a record by encoding the
+ * result again and comparing the bytes.
  */
 final class WireValues {
     private static final int ED25519 = 1;

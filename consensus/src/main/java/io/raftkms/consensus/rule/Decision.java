@@ -28,7 +28,8 @@ public sealed interface Decision {
     /**
      * Nothing may be signed.
      *
-     * @param last the mark, or {@link HeightRoundStep#ZERO} if the key is not enrolled
+     * @param last the mark, or {@link HeightRoundStep#ZERO} if the key is not enrolled. For a regression, the position
+     *     of the highest open guess, if there is one
      */
     record Refuse(RefusalReason reason, HeightRoundStep last) implements Decision {
         public Refuse {

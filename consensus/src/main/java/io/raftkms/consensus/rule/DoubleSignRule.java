@@ -6,55 +6,58 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Optional;
 
 /**
- * Decides whether a vote or proposal may be signed: a pure function of the key's state and the request. The first row
- * that matches decides; "h/r/s" is height, round and step.
+ * Decides whether a vote or proposal may be signed. The decision is a pure function of the key's state and the request.
+ * The first matching row applies. A position is a height, round and step; the mark is the key's high-water mark.
  *
  * <table>
  *   <caption>The rule</caption>
- *   <tr><th>#<th>request against state<th>decision
+ *   <tr><th>#<th>condition<th>decision
  *   <tr><td>1<td>key not enrolled on the chain<td>refuse: not enrolled
  *   <tr><td>2<td>key sealed<td>refuse: sealed
  *   <tr><td>3<td>key paused for the request's height, even if the same bytes were signed before<td>refuse: paused
- *   <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and h/r/s (before version 4: in
- *       upstream's form)<td>refuse: malformed
- *   <tr><td><td>In rows 5 to 7, an open {@link Guess} is not reused but reserved, after rows 11 and 12; anything else
- *       is refused: guessed<td>
- *   <tr><td>5<td>h/r/s is reserved, same bytes<td>reuse
- *   <tr><td>6<td>same h/r/s, a vote that differs only in its timestamp<td>reuse, with the stored timestamp
- *   <tr><td>7<td>same h/r/s, anything else<td>refuse: conflict
- *   <tr><td>8<td>height below the mark's<td>refuse: height regression
- *   <tr><td>9<td>height of the mark, round below its round<td>refuse: round regression
- *   <tr><td>10<td>height and round of the mark, step not above its step<td>refuse: step regression
- *   <tr><td><td>In rows 8 to 10, the mark is the position of the highest open guess, if there is one<td>
- *   <tr><td>11<td>above a mark that the chain has not confirmed yet (from version 3 on)<td>as {@link Doubt} says:
- *       reserve, or refuse: unconfirmed
+ *   <tr><td>4<td>bytes are not the canonical vote or proposal of that chain and position (before version 4, only
+ *       upstream CometBFT's format is accepted)<td>refuse: malformed
+ *   <tr><td><td>If the position has an open {@link Guess}, rows 5 and 6 reserve the guessed bytes instead of reusing
+ *       them, subject to rows 11 and 12. Row 7 then refuses with the reason "guessed"<td>
+ *   <tr><td>5<td>position is reserved, same bytes<td>reuse
+ *   <tr><td>6<td>position is reserved, and the vote differs only in its timestamp<td>reuse, with the stored
+ *       timestamp
+ *   <tr><td>7<td>position is reserved, anything else<td>refuse: conflict
+ *   <tr><td>8<td>height below the mark's height<td>refuse: height regression
+ *   <tr><td>9<td>same height as the mark, lower round<td>refuse: round regression
+ *   <tr><td>10<td>same height and round as the mark, same or lower step<td>refuse: step regression
+ *   <tr><td><td>If there are open guesses, rows 8 to 10 compare with the position of the highest guess instead of the
+ *       mark<td>
+ *   <tr><td>11<td>above a mark that the chain has not confirmed yet (since version 3)<td>reserve if {@link Doubt}
+ *       allows it; otherwise refuse: unconfirmed
  *   <tr><td>12<td>more than {@value #JUMP_LIMIT} heights above the mark; or, if nothing was signed yet on a new
  *       chain, more than {@value #NEW_CHAIN_JUMP_LIMIT} above its initial height<td>refuse: beyond the jump limit,
- *       until the chain has confirmed the {@link Jump} (from version 4 on)
+ *       until the chain has confirmed the {@link Jump} (since version 4)
  *   <tr><td>13<td>above the mark<td>reserve
  * </table>
  *
- * <p>Rows 5 to 7 come before the comparison with the mark, because after a lowering there may be reservations above the
- * mark, which are still binding. A proposal that differs only in its timestamp is a conflict (row 7): validator nodes
- * ignore the timestamp of a returned proposal, so the old signature would not verify. No row compares different steps:
- * prevote A and then precommit B in one round is legal.
+ * <p>Rows 5 to 7 come before the comparison with the mark, because a lowered mark can have reservations above it, and
+ * those reservations are still binding. A proposal that differs only in its timestamp is a conflict (row 7): validator
+ * nodes ignore the timestamp of a returned proposal, so the old signature would not verify. No row compares the bytes
+ * of different steps: it is legal to prevote for block A and then precommit block B in the same round.
  */
 public final class DoubleSignRule {
     /**
-     * How many heights above the mark a request may be. A larger jump means a wrong chain, an attack, or a
-     * validator that returns to the active set.
+     * The maximum distance of a request above the mark, in heights. A larger jump indicates the wrong chain, an attack,
+     * or a validator that is returning to the active set.
      */
     public static final long JUMP_LIMIT = 100_000;
 
-    /** How many heights above the initial height of a new chain the first signature may be. */
+    /** The maximum distance of the first signature above the initial height of a new chain, in heights. */
     public static final long NEW_CHAIN_JUMP_LIMIT = 100;
 
     private DoubleSignRule() {}
 
     /**
-     * Decides by one version of the rule. A command in the log is always decided by the version of its entry.
+     * Decides a request under the given version of the rule. A command in the log is always decided under the version
+     * of its own entry.
      *
-     * @param version the entry's version; {@link KnownVersions} says what differs
+     * @param version the entry's version; {@link KnownVersions} lists the differences
      * @param state the key's state, empty if it is not enrolled
      * @throws IllegalArgumentException if the version is unknown
      */
@@ -67,8 +70,8 @@ public final class DoubleSignRule {
     }
 
     /**
-     * Whether a guess may be made: these bytes could be reserved now, the mark is confirmed, and nothing is guessed at
-     * this position yet.
+     * Returns whether a guess is allowed: {@link KeyState#mayGuess} holds (so the mark is confirmed), the position has
+     * no open guess, and the bytes could be reserved now.
      */
     public static boolean allowsGuess(int version, KeyState key, Reservation guessed) {
         return key.mayGuess()
@@ -83,7 +86,7 @@ public final class DoubleSignRule {
         return wellFormed(KnownVersions.firstWithSignBytesOfForks(), key, request);
     }
 
-    /** As {@link #wellFormed(KeyId, Reservation)}, for an entry of this version. */
+    /** Like {@link #wellFormed(KeyId, Reservation)}, but for an entry of the given version. */
     public static boolean wellFormed(int version, KeyId key, Reservation request) {
         return CanonicalMessage.parse(request.signBytes())
                 .filter(message -> message.isStock() || version >= KnownVersions.firstWithSignBytesOfForks())
@@ -109,7 +112,8 @@ public final class DoubleSignRule {
             if (key.guessAt(request.at()).isEmpty()) {
                 return repeated;
             }
-            // The run that made the guess could return it and sign something else, so no other may just reuse it.
+            // The run that made the guess could still return it and sign different bytes. Other runs must therefore
+            // reserve the guessed bytes instead of reusing them.
             return repeated instanceof Decision.Reuse
                     ? aboveMark(key, stored.get())
                     : refuse(RefusalReason.GUESSED, key);
@@ -144,7 +148,7 @@ public final class DoubleSignRule {
         return refuse(RefusalReason.CONFLICT, key);
     }
 
-    /** True if both are votes that are equal, or differ only in the timestamp. */
+    /** True if both reservations are votes that are equal apart from their timestamps. */
     public static boolean differInTimeOnly(Reservation stored, Reservation request) {
         return CanonicalMessage.parse(stored.signBytes()).orElse(null) instanceof CanonicalVote first
                 && CanonicalMessage.parse(request.signBytes()).orElse(null) instanceof CanonicalVote second

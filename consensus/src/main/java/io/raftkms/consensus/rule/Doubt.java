@@ -5,34 +5,37 @@ import io.raftkms.protocol.signbytes.Step;
 import java.util.Objects;
 
 /**
- * Says that a mark is unconfirmed: it came from a person or a file. If such a mark is too low, the key has signed above
- * it elsewhere and must not sign there again. The mark is confirmed once it is known where the chain is: by the
- * {@link NodeEvidence} of the validator node's requests or, from version 4 on, by a confirm command that reports what
- * the leader has read from the chain.
+ * The state of an unconfirmed mark, such as a mark that came from an operator or a file. Such a mark may be too low. In
+ * that case the key has already signed above it elsewhere, and must not sign at those positions again.
+ *
+ * <p>The mark is confirmed once the chain's current height is known. That height comes either from the validator node's
+ * requests ({@link NodeEvidence}) or, since version 4, from a confirm command that reports what the leader read from
+ * the chain.
  *
  * <table>
- *   <caption>A request above an unconfirmed mark; the first row that matches decides</caption>
- *   <tr><th>request<th>decision<th>the mark afterwards
+ *   <caption>A request above an unconfirmed mark; the first matching row applies</caption>
+ *   <tr><th>request<th>decision<th>the mark afterward
  *   <tr><td>any, with {@link MarkTrust#WITHOUT_FILE}<td>refuse<td>unconfirmed
- *   <tr><td>a prevote for a block, after precommits for blocks at the two heights below, all over one connection
- *       <td>as for a confirmed mark at the end of the height below<td>confirmed
- *   <tr><td>more than one height above the mark, or {@code Trust.NONE}<td>refuse<td>unconfirmed
+ *   <tr><td>a prevote for a block, after precommits for blocks at the two preceding heights, all over one connection
+ *       <td>decided as if a confirmed mark were at the end of the preceding height<td>confirmed
+ *   <tr><td>more than one height above the mark, or {@link MarkTrust#NONE}<td>refuse<td>unconfirmed
  *   <tr><td>a proposal, or a vote for a block<td>reserve<td>unconfirmed
  *   <tr><td>a vote for nil at a height at which a vote for a block was reserved<td>reserve<td>unconfirmed
- *   <tr><td>a vote for nil, {@code Trust.WAITING_CHAIN}, and at most one height above the first mark or above such a
- *       vote for a block<td>reserve<td>unconfirmed
+ *   <tr><td>a vote for nil with {@link MarkTrust#WAITING_CHAIN}, at most one height above {@code firstHeight} or
+ *       {@code votedHeight}<td>reserve<td>unconfirmed
  *   <tr><td>any other vote for nil<td>refuse<td>unconfirmed
  * </table>
  *
- * <p>The rows that reserve are for chains that cannot go on without this validator: two precommits in a row would never
- * come. Votes for nil are the exception there, because a node that catches up asks for one at every old height.
+ * <p>The rows that reserve exist for chains that cannot make progress without this validator. On such a chain,
+ * precommits at two consecutive heights would never be requested. Votes for nil are restricted further, because a node
+ * that is catching up requests a vote for nil at every old height.
  *
- * @param trust what the origin of the mark allows
- * @param since the log index of the last entry after which another signer may have had the key; a confirm command names
- *     it. 0 if that entry is older than version 4
+ * @param trust determines which requests may be signed before confirmation; depends on the origin of the mark
+ * @param since the log index of the last entry that accounted for possible use of the key by another signer; 0 if that
+ *     entry is older than version 4. A confirm command must quote this index
  * @param firstHeight the height of the mark when it became unconfirmed
- * @param votedHeight the height of the last vote for a block that was reserved since; 0 for none
- * @param seen what the requests above the mark have shown
+ * @param votedHeight the height of the last vote for a block that was reserved since then; 0 if there is none
+ * @param seen the evidence collected from requests above the mark
  */
 public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHeight, NodeEvidence seen) {
 
@@ -44,12 +47,12 @@ public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHei
         }
     }
 
-    /** The doubt in a mark that has just been set. */
+    /** Returns the initial state of an unconfirmed mark that has just been set. */
     static Doubt in(HeightRoundStep mark, MarkTrust trust, long since) {
         return new Doubt(trust, since, mark.height(), 0, NodeEvidence.NONE);
     }
 
-    /** The same doubt, for which nothing counts that was learned about the chain before this log index. */
+    /** Returns a copy that discards all evidence about the chain from before the given log index. */
     Doubt renewed(long index) {
         return new Doubt(trust, index, firstHeight, votedHeight, NodeEvidence.NONE);
     }
@@ -66,7 +69,7 @@ public record Doubt(MarkTrust trust, long since, long firstHeight, long votedHei
         return trust == MarkTrust.WAITING_CHAIN && height - Math.max(firstHeight, votedHeight) <= 1;
     }
 
-    /** The doubt that remains after a request above the mark. */
+    /** Returns the state after a request above the mark that did not confirm the mark. */
     Doubt after(Reservation request, boolean reserved, long connection) {
         boolean forBlock = request.at().step() != Step.PROPOSAL && !request.isForNil();
         long voted = reserved && forBlock ? request.at().height() : votedHeight;

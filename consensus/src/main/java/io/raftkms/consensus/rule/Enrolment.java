@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The position above which a key begins to sign on a chain. Stored permanently, so that a repeated enrolment with the
- * same values can be recognised.
+ * The position above which a key begins to sign on a chain. Stored permanently, so that a repeated enrollment with the
+ * same values can be recognized.
  */
 public sealed interface Enrolment {
     /** The first mark. */
@@ -16,7 +16,7 @@ public sealed interface Enrolment {
     /**
      * A chain on which the key has never signed.
      *
-     * @param initialHeight first height of the chain, from 1
+     * @param initialHeight first height of the chain, starting at 1
      */
     record NewChain(long initialHeight) implements Enrolment {
         public NewChain {
@@ -38,7 +38,8 @@ public sealed interface Enrolment {
     }
 
     /**
-     * Nothing at or below this position is ever signed, except the given bytes themselves, if they are known.
+     * A position at or below which no new message is signed. If the bytes signed at this position are known, they may
+     * be signed again.
      *
      * @param at the position, with a height of at least 1; for a key that has signed nothing, use {@link NewChain}
      * @param signBytes the bytes signed at exactly this position, if a signature proves them; the ledger refuses bytes
@@ -50,7 +51,7 @@ public sealed interface Enrolment {
             if (at.height() < 1) {
                 throw new IllegalArgumentException("the height of a floor must be at least 1, not " + at);
             }
-            // This also limits the length.
+            // The constructor of Reservation checks the length.
             signBytes.ifPresent(bytes -> new Reservation(at, bytes));
         }
 

@@ -4,20 +4,25 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
 /**
- * A reservation that a member made before the validator node asked for it, because it expects that the node will ask
- * for these bytes. The mark stays where it is.
+ * A reservation that a member makes in advance, for bytes that it expects the validator node to request. A guess does
+ * not move the mark.
  *
- * <p>While a guess is open, only the run that made it may sign the bytes without another log entry, and only that run
- * may return the guess. It does so when the node asks for other bytes, and never signs the guessed ones afterwards. For
- * everybody else, the guessed bytes count as signed.
+ * <p>A guess belongs to a run: the lifetime of one member process. While the guess is open, only that run may sign the
+ * bytes without another log entry. The run returns (withdraws) the guess when the node requests different bytes, and
+ * never signs the guessed bytes after that. All other runs must assume that the guessed bytes were signed. The only
+ * exception is a later run of the same member, which may return the guess if its durable record ({@code SignedGuesses})
+ * proves that the guess was never signed.
  *
  * @param at the guessed position
  * @param member the id of the member that made the guess, as text
- * @param run drawn at random by each start of a member
- * @param number counts the guesses of the run; never used twice
+ * @param run identifies the run; chosen at random each time a member starts
+ * @param number the sequence number of the guess within the run; never reused
  */
 public record Guess(HeightRoundStep at, String member, long run, long number) {
-    /** The most open guesses of a key. A node needs two at a time; the others are those of runs that died. */
+    /**
+     * The maximum number of open guesses per key. A node needs two at a time; the rest leaves room for the guesses of
+     * runs that crashed.
+     */
     public static final int MOST_OPEN = 4;
 
     private static final int MAX_MEMBER_CHARACTERS = 64;

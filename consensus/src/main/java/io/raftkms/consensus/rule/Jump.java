@@ -3,15 +3,16 @@ package io.raftkms.consensus.rule;
 import java.util.Objects;
 
 /**
- * Refused requests for heights beyond the jump limit of a confirmed mark. A validator that returns to the active set
- * asks for such heights, and so does a stray node on a fork. The mark follows once the chain has confirmed the height:
- * by {@link NodeEvidence} among these requests, or by a confirm command.
+ * Tracks requests that were refused because their height is beyond the jump limit of a confirmed mark. A validator that
+ * returns to the active set requests such heights, but so does a stray node on a fork. The mark advances only after the
+ * chain has confirmed the height, either through {@link NodeEvidence} from these requests or through a confirm command.
  *
- * <p>Every change of the mark ends a jump. So only a jump can be confirmed during which nothing was signed.
+ * <p>Any change of the mark discards the jump. A jump can therefore be confirmed only if nothing was signed since it
+ * began.
  *
- * @param since the log index of the first such request; a confirm command names it
- * @param height the height of the last such request
- * @param seen what these requests have shown
+ * @param since the log index of the first refused request; a confirm command must quote this index
+ * @param height the height of the last refused request
+ * @param seen the evidence collected from the refused requests
  */
 public record Jump(long since, long height, NodeEvidence seen) {
     public Jump {

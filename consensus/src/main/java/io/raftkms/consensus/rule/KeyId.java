@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 
 /**
- * Identifies the owner of a mark: one public key on one chain. The same key has a separate mark on each chain. Sorted
- * by chain id, then key, identically on every machine.
+ * Identifies the owner of a mark: one public key on one chain. The same key has a separate mark on each chain. Key ids
+ * are ordered by chain id and then by key, and the order is the same on every machine.
  *
  * @param chainId 1 to 50 characters that UTF-8 can encode
  */

@@ -9,24 +9,25 @@ import java.util.stream.Stream;
 /**
  * The complete state of one enrolled key on one chain. Immutable.
  *
- * <p>The constructor checks conditions that apply to every version of the rule. A new version may relax a condition but
- * not tighten it, because states and entries of older versions must stay readable. A tighter condition would need the
+ * <p>The constructor checks invariants that hold in every version of the rule. A new version may relax an invariant but
+ * not tighten it, because states and entries of older versions must stay readable. A tighter invariant would need the
  * version as an argument.
  *
  * @param key the key and its chain
  * @param enrolment the values with which the key was enrolled
- * @param mark no new reservation is made at or below it
+ * @param mark the high-water mark; no new reservation is made at or below it
  * @param recent the reservations that are kept with their bytes; after a lowering some may be above the mark, and they
  *     are still binding
- * @param horizon everything that the key signed above this position is among the reservations; at or below it there may
- *     be signatures whose bytes are not known here. Never above the mark
+ * @param horizon the position above which the record is complete: everything that the key signed above it is in
+ *     {@code recent}. At or below it, there may be signatures whose bytes the ledger does not know. The horizon is
+ *     never above the mark
  * @param seal present if the key was ever sealed; unless the seal is lifted, the key signs nothing here
  * @param pause present while the key is paused
  * @param lowering the last lowering of the mark, if any
- * @param doubt present while the mark came from outside and the chain has not confirmed it yet
- * @param jump present while the mark is confirmed, and only heights beyond the jump limit were asked for since it last
+ * @param doubt present while the mark is unconfirmed
+ * @param jump present if the mark is confirmed and a request beyond the jump limit was refused since the mark last
  *     changed
- * @param guesses open guesses in ascending order, all above the mark; their bytes are among the reservations
+ * @param guesses open guesses in ascending order, all above the mark; their bytes are in {@code recent}
  */
 public record KeyState(
         KeyId key,
@@ -57,7 +58,7 @@ public record KeyState(
             throw new IllegalArgumentException(
                     "the mark " + mark + " is below the seal at " + seal.get().at());
         }
-        // Otherwise the next reservation would push out one that is still binding.
+        // Otherwise the next reservation would evict a reservation that is still binding.
         if (recent.full() && recent.lowest().compareTo(mark) > 0) {
             throw new IllegalArgumentException(
                     "the list of reservations is full, and no reservation at or below the mark " + mark
@@ -76,7 +77,7 @@ public record KeyState(
         }
     }
 
-    /** The state right after an enrolment. The sign bytes of a floor, if given, may be signed again. */
+    /** The state right after an enrollment. The sign bytes of a floor, if given, may be signed again. */
     public static KeyState enrolled(KeyId key, Enrolment enrolment) {
         RecentReservations recent = RecentReservations.NONE;
         if (enrolment instanceof Enrolment.Floor floor && floor.signBytes().isPresent()) {
@@ -113,16 +114,20 @@ public record KeyState(
                 && reservations().isEmpty();
     }
 
-    /** True if nothing was signed here: there is no reservation but that of the enrolment. */
+    /**
+     * True if the key has signed nothing in this cluster: the mark is still at the enrolled position, and there is no
+     * reservation at any other position.
+     */
     public boolean unused() {
         return mark.equals(enrolment.mark())
                 && reservations().size() == (recent.at(mark).isPresent() ? 1 : 0);
     }
 
     /**
-     * The state in which the mark is unconfirmed. A mark that {@link #lacksStateFile} stays so, whatever the trust.
+     * Returns this state with the mark unconfirmed. If the key {@link #lacksStateFile}, it keeps
+     * {@link MarkTrust#WITHOUT_FILE} regardless of the given trust level.
      *
-     * @param since as in {@link Doubt}
+     * @param since see {@link Doubt#since}
      */
     public KeyState doubted(MarkTrust trust, long since) {
         MarkTrust kept = lacksStateFile() ? MarkTrust.WITHOUT_FILE : trust;
@@ -135,34 +140,34 @@ public record KeyState(
     }
 
     /**
-     * The state once the other signer's state file is known: the mark is unconfirmed, as after any raise.
+     * Returns the state after the other signer's state file was imported. The mark is unconfirmed, as it is after any
+     * raise.
      *
-     * @param since as in {@link Doubt}
+     * @param since see {@link Doubt#since}
      */
     public KeyState withStateFile(long since) {
         return with(Optional.of(Doubt.in(mark, MarkTrust.NONE, since)), Optional.empty());
     }
 
-    /**
-     * The log index that a confirm command must name; empty if neither the mark nor a jump waits for a confirmation.
-     */
+    /** The log index that a confirm command must quote; empty if there is no unconfirmed mark and no jump. */
     public Optional<Long> awaitsConfirmation() {
         return doubt.map(Doubt::since).or(() -> jump.map(Jump::since));
     }
 
     /**
-     * The state once it is known that the chain has passed a height, and that nothing was signed elsewhere above that
-     * height. The mark is confirmed, and at least in that height.
+     * Returns this state with the mark confirmed. The caller must know that the chain has passed the given height, and
+     * that no other signer has signed above that height. A mark at a lower height moves to the end of the given height.
      */
     public KeyState confirmed(long height) {
         HeightRoundStep passed = HeightRoundStep.endOf(height);
-        // Where it was signed here, everything is known.
+        // Leave the mark alone if it has reached this height: the ledger knows everything that was signed here.
         KeyState next = mark.height() < height ? with(passed, withoutGuessesUpTo(passed), passed, seal) : this;
         return next.with(Optional.empty(), Optional.empty());
     }
 
     /**
-     * The state that decides a request: a confirmed one, if the request completes the {@link NodeEvidence}.
+     * Returns the state against which a request is decided. If the request completes the {@link NodeEvidence}, the mark
+     * in the returned state is confirmed.
      *
      * @param connection identifies the node's connection; 0 if it is not known
      */
@@ -174,14 +179,17 @@ public record KeyState(
                 .orElse(this);
     }
 
-    /** The state after a request above a mark that stays unconfirmed: what it shows about the chain is kept. */
+    /**
+     * Returns the state after a request above a mark that stays unconfirmed. Records the request as evidence of the
+     * chain's height.
+     */
     public KeyState asked(Reservation request, boolean reserved, long connection) {
         KeyState next = reserved ? reserved(request) : this;
         return next.with(Optional.of(doubt.orElseThrow().after(request, reserved, connection)), Optional.empty());
     }
 
     /**
-     * The state after a request beyond the jump limit: what it shows about the chain is kept.
+     * Returns the state after a request beyond the jump limit. Records the request as evidence of the chain's height.
      *
      * @param index the log index of the request
      */
@@ -192,9 +200,10 @@ public record KeyState(
     }
 
     /**
-     * The state after a reservation that {@link DoubleSignRule} granted. The mark moves to it.
+     * Returns the state after {@link DoubleSignRule} granted a reservation. The mark moves to the reserved position.
      *
-     * @throws IllegalArgumentException if it is not above the mark, or its position is reserved and no guess
+     * @throws IllegalArgumentException if the position is not above the mark, or if it is already reserved by anything
+     *     other than an open guess with the same bytes
      */
     public KeyState reserved(Reservation granted) {
         if (granted.at().compareTo(mark) <= 0) {
@@ -206,7 +215,10 @@ public record KeyState(
         return with(granted.at(), recent.with(granted), horizonAfter(recent), seal);
     }
 
-    /** The highest position at which something may have been signed: the mark, or that of an open guess above it. */
+    /**
+     * The highest position at which something may have been signed: the position of the highest open guess, or the mark
+     * if no guess is open.
+     */
     public HeightRoundStep reached() {
         return guesses.isEmpty() ? mark : guesses.get(guesses.size() - 1).at();
     }
@@ -216,7 +228,10 @@ public record KeyState(
         return guesses.stream().filter(guess -> guess.at().equals(position)).findFirst();
     }
 
-    /** Whether another guess may be made. After a lowering, reservations above the mark prevent it. */
+    /**
+     * Returns whether another guess may be made. The mark must be confirmed, fewer than {@link Guess#MOST_OPEN} guesses
+     * must be open, and no other reservation may be above the mark, as can happen after a lowering.
+     */
     boolean mayGuess() {
         long above = recent.ascending().stream()
                 .filter(reservation -> reservation.at().compareTo(mark) > 0)
@@ -224,7 +239,10 @@ public record KeyState(
         return doubt.isEmpty() && above == guesses.size() && guesses.size() < Guess.MOST_OPEN;
     }
 
-    /** The state after a guess that {@link DoubleSignRule} allowed, above all open ones. The mark stays. */
+    /**
+     * Returns the state after {@link DoubleSignRule} allowed a guess, which is above all open guesses. The mark does
+     * not move.
+     */
     public KeyState guessed(Guess guess, Reservation guessed) {
         List<Guess> open = Stream.concat(guesses.stream(), Stream.of(guess)).toList();
         return new KeyState(
@@ -241,7 +259,7 @@ public record KeyState(
                 open);
     }
 
-    /** The state after an open guess was returned: its bytes are not reserved any more. */
+    /** The state after an open guess was returned. The guessed bytes are no longer reserved. */
     public KeyState returned(Guess guess) {
         return new KeyState(
                 key,
@@ -258,10 +276,11 @@ public record KeyState(
     }
 
     /**
-     * The state after raising the mark to a floor. The reservations stay, and those above the new mark are still
-     * binding. Guesses up to it are dropped, because another signer may have signed something else there.
+     * The state after raising the mark to a floor. The reservations are kept, and those above the new mark are still
+     * binding. Guesses at or below the new mark are dropped, because another signer may have signed different bytes at
+     * their positions.
      *
-     * @throws IllegalArgumentException if it is not above the mark
+     * @throws IllegalArgumentException if the floor is not above the mark
      */
     public KeyState raised(Enrolment.Floor floor) {
         if (floor.at().compareTo(mark) <= 0) {
@@ -271,10 +290,11 @@ public record KeyState(
     }
 
     /**
-     * The state after lowering the mark. The reservations stay binding, unless they are forgotten. Guesses always stay,
-     * as reservations: the run that made them may sign them before it knows that the mark was lowered.
+     * The state after lowering the mark. The reservations remain binding, unless the operator chose to forget them.
+     * Open guesses are always kept and become ordinary reservations, because the run that made them may sign them
+     * before it learns that the mark was lowered.
      *
-     * @throws IllegalArgumentException if a position could then be signed again whose signed bytes are not known
+     * @throws IllegalArgumentException if the lowering would reopen a position whose signed bytes are unknown
      */
     public KeyState lowered(Lowering done) {
         RecentReservations kept = done.forgotRecent()
@@ -319,28 +339,28 @@ public record KeyState(
     }
 
     /**
-     * The state after the key returns from another signer, with the last position that the other one signed.
-     * Reservations from before the seal are no longer answered.
+     * The state after the key comes back from another signer. The floor is the last position that the other signer
+     * signed. Reservations from before the seal are dropped, so they can no longer be reused.
      */
     public KeyState readmitted(Enrolment.Floor floor) {
         Seal lifted = new Seal(seal.orElseThrow().at(), true);
         return with(floor.at(), withBytesOf(floor, RecentReservations.NONE), floor.at(), Optional.of(lifted));
     }
 
-    /** The state after the key returns without having been used elsewhere: the same as when it was sealed. */
+    /** The state after unsealing a key that was never used elsewhere. The mark and the reservations are unchanged. */
     public KeyState readmittedUnused() {
         return with(
                 mark, recent, horizon, Optional.of(new Seal(seal.orElseThrow().at(), true)));
     }
 
-    /** The state with another pause, or resumed if empty. */
+    /** Returns this state with the pause replaced. An empty argument resumes the key. */
     public KeyState with(Optional<Pause> next) {
         return new KeyState(key, enrolment, mark, recent, horizon, seal, next, lowering, doubt, jump, guesses);
     }
 
     /**
-     * The state after a pause has ended at this log index. Another signer may have had the key during the pause, so
-     * nothing counts that was learned about the chain before.
+     * The state after a pause ended at the given log index. Another signer may have used the key during the pause, so
+     * all earlier evidence about the chain is discarded.
      */
     public KeyState withoutEvidence(long index) {
         return with(doubt.map(one -> one.renewed(index)), Optional.empty());
@@ -355,7 +375,10 @@ public record KeyState(
         return new KeyState(key, enrolment, mark, recent, horizon, seal, pause, lowering, nextDoubt, nextJump, guesses);
     }
 
-    /** A jump is over, and so are guesses that the mark has reached; those remain as reservations like all others. */
+    /**
+     * Returns this state with a new mark, and discards any jump. Guesses at or below the new mark are closed and become
+     * ordinary reservations.
+     */
     private KeyState with(
             HeightRoundStep nextMark,
             RecentReservations nextRecent,
@@ -386,7 +409,7 @@ public record KeyState(
         return kept;
     }
 
-    /** The horizon after one more reservation, which pushes out the lowest one if the set is full. */
+    /** The horizon after adding one reservation, which evicts the lowest reservation if the list is full. */
     private HeightRoundStep horizonAfter(RecentReservations before) {
         return before.full() ? later(horizon, before.lowest()) : horizon;
     }

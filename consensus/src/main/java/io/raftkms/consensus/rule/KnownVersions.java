@@ -4,16 +4,17 @@ import io.raftkms.protocol.KeyType;
 import io.raftkms.protocol.signbytes.CanonicalMessage;
 
 /**
- * The versions of log entries that this build can read and decide. Tests simulate another build by replacing only this
- * class, so the versions must not be constants, which the compiler would copy into other classes.
+ * The versions of log entries that this build can read and decide. Tests simulate a different build by replacing only
+ * this class. The versions must therefore not be constants, because the compiler would inline constants into other
+ * classes.
  *
  * <table>
  *   <caption>Versions</caption>
  *   <tr><th>version<th>{@link DoubleSignRule}<th>kinds of commands<th>types of keys
- *   <tr><td>1<td>without doubt<td>all others<td>Ed25519, secp256k1
+ *   <tr><td>1<td>no unconfirmed marks<td>all that are not listed below<td>Ed25519, secp256k1
  *   <tr><td>2<td>as version 1<td>as version 1<td>also BLS12-381, ML-DSA-65
- *   <tr><td>3<td>marks from outside are in {@link Doubt}; open {@link Guess}es<td>also guess, return<td>as
- *       version 2
+ *   <tr><td>3<td>marks from an operator or a file are unconfirmed ({@link Doubt}); open {@link Guess}es<td>also
+ *       guess, return<td>as version 2
  *   <tr><td>4<td>the chain can confirm a {@link Jump}; {@link MarkTrust#WITHOUT_FILE}; the sign bytes of forks
  *       <td>also confirm, distrust, define, rotate<td>also both forms of secp256k1eth
  * </table>
@@ -40,7 +41,7 @@ public final class KnownVersions {
         return 4;
     }
 
-    /** The first version whose commands leave marks from outside in {@link Doubt}. */
+    /** The first version in which a mark from an operator or a file starts out unconfirmed; see {@link Doubt}. */
     public static int firstWithUnconfirmedMarks() {
         return 3;
     }
@@ -55,7 +56,7 @@ public final class KnownVersions {
         return 4;
     }
 
-    /** The first version whose ledgers keep definitions of chains and relays, and rotate keys. */
+    /** The first version that supports definitions of chains and relays, and key rotation. */
     public static int firstWithDefinitions() {
         return 4;
     }

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
  * Records that an operator lowered a mark.
  *
  * @param index the log index of the command, which shows whether one state is later than another
- * @param from the mark before
- * @param to the mark after, lower than before
+ * @param from the old mark
+ * @param to the new mark, which is below the old mark
  * @param forgotRecent whether the reservations were forgotten
  * @param reason the reason as the operator typed it
  */

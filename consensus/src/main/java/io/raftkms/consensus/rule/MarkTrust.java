@@ -1,16 +1,23 @@
 package io.raftkms.consensus.rule;
 
-/** What may be signed before the chain has confirmed a mark. The number is part of the log's format. */
+/** Determines which requests may be signed while a mark is unconfirmed. The numbers are part of the stored format. */
 public enum MarkTrust {
-    /** Nothing: the key has signed here before, and another signer may have had it since. */
+    /** Allows no signature. The key has signed here before, and another signer may have used it since then. */
     NONE(1),
-    /** Votes for blocks right above the mark: a first enrolment from a state file or at a height. */
+    /**
+     * Allows proposals and votes for blocks up to one height above the mark; see {@link Doubt}. Used when a key is
+     * first enrolled from a state file or at a given height.
+     */
     NEXT_BLOCK(2),
-    /** Votes for nil too: the chain is new, or an operator says that it is halted and waits for this validator. */
+    /**
+     * Like {@link #NEXT_BLOCK}, but also allows votes for nil. Used when the chain is new, or when an operator states
+     * that the chain is halted and waiting for this validator.
+     */
     WAITING_CHAIN(3),
     /**
-     * Nothing, and neither the node's requests nor an operator's word change that: the key was taken over without a
-     * state file. It lasts until a confirm command, or until such a file is imported. From version 4 on.
+     * Allows no signature, because the key was taken over without a state file. Neither the node's requests nor an
+     * operator's statement can change that. Only a confirm command or the import of a state file ends this level. Since
+     * version 4.
      */
     WITHOUT_FILE(4);
 
@@ -20,7 +27,10 @@ public enum MarkTrust {
         this.number = number;
     }
 
-    /** What the first mark of a key allows. A key that returns from a lost cluster is enrolled as paused. */
+    /**
+     * Returns the trust level of a key's first mark. A key that is recovered from a lost cluster is enrolled as paused,
+     * and therefore gets {@link #NONE}.
+     */
     public static MarkTrust in(Enrolment enrolment, boolean paused) {
         if (paused) {
             return NONE;
@@ -28,7 +38,7 @@ public enum MarkTrust {
         return enrolment instanceof Enrolment.NewChain ? WAITING_CHAIN : NEXT_BLOCK;
     }
 
-    /** Whether anything is signed above such a mark before it is confirmed. */
+    /** Whether this level allows any signature above the mark before the mark is confirmed. */
     public boolean allowsSigning() {
         return this == NEXT_BLOCK || this == WAITING_CHAIN;
     }

@@ -3,17 +3,18 @@ package io.raftkms.consensus.rule;
 import io.raftkms.protocol.signbytes.Step;
 
 /**
- * What the requests of a validator node have shown about the height of its chain.
+ * Evidence of a chain's current height, collected from the requests of a validator node.
  *
- * <p>A node asks for a precommit for a block only if it has seen two thirds of the prevotes for that block, and other
- * nodes send those only at the height that the chain is deciding. A node that was restored with its disk can still
- * repeat one such request from its own records, and one from the records of a restored neighbour. So the evidence is
- * complete only with the prevote for a block that follows precommits for blocks at the two heights below it, all over
- * one connection.
+ * <p>A node requests a precommit for a block only after it has seen two thirds of the prevotes for that block. Other
+ * nodes send prevotes only for the height that the chain is currently deciding. However, a node whose disk was restored
+ * from a backup can replay one such request from its own records, and a second from the records of a restored peer.
  *
- * @param height the height of the last precommit for a block, signed or refused; 0 for none
- * @param connection the connection over which that precommit came; 0 if it is not known
- * @param inRow whether the height below had such a precommit too, over the same connection
+ * <p>Complete evidence therefore takes three requests over the same connection: precommits for blocks at two
+ * consecutive heights, and then a prevote for a block at the next height.
+ *
+ * @param height the height of the last precommit for a block, whether signed or refused; 0 if there is none
+ * @param connection the connection on which that precommit arrived; 0 if unknown
+ * @param inRow whether a precommit for a block at the preceding height arrived on the same connection
  */
 public record NodeEvidence(long height, long connection, boolean inRow) {
     /** No precommit for a block was seen. */
@@ -43,7 +44,8 @@ public record NodeEvidence(long height, long connection, boolean inRow) {
     /** The evidence after another request. */
     NodeEvidence after(Reservation request, long over) {
         long asked = request.at().height();
-        // Several nodes may use the key: the one that asks second at a height must not hide what the first one asked.
+        // Several nodes may use the key. A second request at the same height must not overwrite the evidence from the
+        // first request.
         boolean news = request.at().step() == Step.PRECOMMIT && !request.isForNil() && asked != height;
         return news ? new NodeEvidence(asked, over, isNext(asked, over)) : this;
     }

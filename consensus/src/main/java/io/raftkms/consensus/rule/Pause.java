@@ -3,10 +3,11 @@ package io.raftkms.consensus.rule;
 import java.util.OptionalLong;
 
 /**
- * While a key is paused, it signs nothing, or nothing from a given height on, until it is resumed.
+ * Stops a key from signing until it is resumed, either at all heights or starting at a given height.
  *
  * @param fromHeight the first height that is not signed, at least 1; empty for every height
- * @param copiedKey whether another signer was seen to use the key; then its mark is in {@link Doubt} when it is resumed
+ * @param copiedKey whether another signer was seen using the key. If so, the mark becomes unconfirmed when the key is
+ *     resumed; see {@link Doubt}
  */
 public record Pause(OptionalLong fromHeight, boolean copiedKey) {
     public Pause {

@@ -11,7 +11,8 @@ import java.util.Optional;
  */
 public record RecentReservations(List<Reservation> ascending) {
     /**
-     * At least ten heights with one round each, which is enough for a second, slower validator node with the same key.
+     * Covers at least ten heights of one round each. That is enough for a second, slower validator node that uses the
+     * same key.
      */
     public static final int CAPACITY = 32;
 
@@ -33,17 +34,17 @@ public record RecentReservations(List<Reservation> ascending) {
         }
     }
 
-    /** True if another reservation pushes out the lowest one. */
+    /** True if adding a reservation would evict the lowest reservation. */
     public boolean full() {
         return ascending.size() == CAPACITY;
     }
 
-    /** The position of the lowest reservation; there must be one. */
+    /** The position of the lowest reservation. The list must not be empty. */
     public HeightRoundStep lowest() {
         return ascending.get(0).at();
     }
 
-    /** The position of the highest reservation; there must be one. */
+    /** The position of the highest reservation. The list must not be empty. */
     public HeightRoundStep highest() {
         return ascending.get(ascending.size() - 1).at();
     }
@@ -63,7 +64,7 @@ public record RecentReservations(List<Reservation> ascending) {
         return Optional.empty();
     }
 
-    /** These reservations without the one at a position, if there is one. */
+    /** Returns a copy without the reservation at the given position, if there is one. */
     RecentReservations without(HeightRoundStep position) {
         return new RecentReservations(ascending.stream()
                 .filter(reservation -> !reservation.at().equals(position))
@@ -71,10 +72,13 @@ public record RecentReservations(List<Reservation> ascending) {
     }
 
     /**
-     * Adds a reservation, to which the mark has just moved, or a guess above the mark. If there are too many, the
-     * lowest one is dropped. That one is never above the mark: {@link KeyState} always keeps one at or below it, and
-     * after a lowering, guesses are made only when no other reservation is left above it. So everything that was
-     * dropped is at or below the mark, and below everything that is kept.
+     * Adds either the reservation to which the mark has just moved, or a guess above the mark. If the list is full, the
+     * lowest reservation is evicted.
+     *
+     * <p>The evicted reservation is never above the mark, for two reasons. {@link KeyState} requires a full list to
+     * contain a reservation at or below the mark. And after a lowering, guesses are allowed only when no ordinary
+     * reservation remains above the mark. Every evicted reservation is therefore at or below the mark, and below every
+     * reservation that is kept.
      *
      * @throws IllegalArgumentException if the position already has a reservation, because its bytes must never change
      */

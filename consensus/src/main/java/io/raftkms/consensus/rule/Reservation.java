@@ -15,7 +15,7 @@ import java.util.Objects;
  *     {@value #MAX_SIGN_BYTES} bytes
  */
 public record Reservation(HeightRoundStep at, ByteString signBytes) {
-    /** Far more than the longest canonical proposal, which has about 290 bytes with a chain id of 50 characters. */
+    /** Far more than the longest canonical proposal, which is about 290 bytes with a chain id of 50 characters. */
     public static final int MAX_SIGN_BYTES = 512;
 
     public Reservation {

@@ -4,11 +4,12 @@ import io.raftkms.protocol.signbytes.HeightRoundStep;
 import java.util.Objects;
 
 /**
- * Records that a key was handed to another signer, which may have continued from this position. Nothing at or below it
- * is ever signed here again. The state of the other signer lifts the seal, but the record stays even then.
+ * Records that a key was handed to another signer, which may have continued signing from this position. This cluster
+ * never signs a new message at or below the position. Importing the other signer's state lifts the seal, but this
+ * record is kept.
  *
  * @param at the mark at which the key was sealed
- * @param lifted whether the key returned with the state of the other signer
+ * @param lifted whether the key has been unsealed
  */
 public record Seal(HeightRoundStep at, boolean lifted) {
     public Seal {

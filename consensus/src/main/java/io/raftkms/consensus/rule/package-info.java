@@ -1,5 +1,5 @@
 /**
- * {@code DoubleSignRule} and the values it decides on: pure functions over immutable values. Depends only on the
- * protocol module. The ledger uses it to decide requests, and only the ledger changes marks.
+ * {@code DoubleSignRule} and its inputs: pure functions over immutable values. Depends only on the protocol module. The
+ * ledger uses this package to decide requests, and only the ledger changes marks.
  */
 package io.raftkms.consensus.rule;
