@@ -5,10 +5,11 @@ import io.raftkms.consensus.ledger.Entry;
 import io.raftkms.consensus.ledger.LedgerState;
 
 /**
- * Is notified of every entry that this member applies, in log order, after the ledger has changed. Runs on the applying
- * thread, so it must return at once. It cannot influence anything: exceptions that it throws are caught and logged.
+ * Observes every entry that this member applies, in log order, after the ledger has changed. Runs on the applying
+ * thread, so it must return immediately. It cannot affect the ledger: exceptions that it throws are caught and logged.
  *
- * <p>After a restart the observer gets the entries after the snapshot once more. It must recognise them by their index.
+ * <p>After a restart the observer receives the entries that follow the snapshot again. It must recognize them by their
+ * index.
  */
 public interface AppliedObserver {
     /** Does nothing. */
@@ -16,12 +17,12 @@ public interface AppliedObserver {
 
     void applied(AppliedEntry entry);
 
-    /** An entry of Raft itself was processed: the first entry of a term, or a change of membership. */
+    /** Called after one of Raft's own entries was processed: the first entry of a term, or a membership change. */
     default void passed(long term, long index) {}
 
     /**
-     * A snapshot replaced the state, at start or from the leader: entries up to its index will not be reported any
-     * more.
+     * Called after a snapshot replaced the state, either at startup or sent by the leader. Entries up to the snapshot's
+     * index are no longer reported.
      */
     default void restored(long term, long index) {}
 

@@ -1,12 +1,12 @@
 package io.raftkms.consensus;
 
 /**
- * What a {@link Silence} does to one connection. During a silence the connection loses all bytes in both directions,
- * and neither connects nor closes, so the other side has to wait for its own deadline. A connection that has lost a
- * byte carries none again, and is closed when the silence ends.
+ * Applies a {@link Silence} to one connection. During a silence the connection drops all bytes in both directions and
+ * neither connects nor closes, so the other side has to wait for its own timeout. After the first dropped byte, the
+ * connection drops all later bytes too, and is closed when the silence ends.
  *
- * <p>This class knows no Netty, because Ratis brings its own copy: a handler for each copy asks it. Only the
- * connection's thread may call it.
+ * <p>This class does not depend on Netty, because Ratis bundles a second copy of Netty. Each copy has a handler that
+ * delegates to this class. Call it only from the connection's thread.
  */
 public final class Cable {
     private final Silence silence;
@@ -28,9 +28,7 @@ public final class Cable {
         return broken;
     }
 
-    /**
-     * Connects or closes as soon as the other side may notice it. Any thread may run the step, and it must not block.
-     */
+    /** Defers a connect or close until there is no silence. The step may run on any thread and must not block. */
     public void whenPlugged(Runnable step) {
         silence.afterwards(step);
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Makes threads that do not keep the process alive. */
+/** Creates threads that do not keep the process alive. */
 public final class DaemonThreads {
     private DaemonThreads() {}
 
@@ -17,7 +17,7 @@ public final class DaemonThreads {
         return thread;
     }
 
-    /** Makes threads named {@code name-1}, {@code name-2} and so on. */
+    /** Creates threads named {@code name-1}, {@code name-2} and so on. */
     public static ThreadFactory named(String name) {
         AtomicInteger count = new AtomicInteger();
         return task -> {
@@ -32,7 +32,7 @@ public final class DaemonThreads {
         return Executors.newFixedThreadPool(threads, named(name));
     }
 
-    /** A timer with one thread. A second one would be woken by each task of the first. */
+    /** Creates a timer with a single thread. With two threads, every task on one thread would also wake the other. */
     public static ScheduledExecutorService timer(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name));
     }

@@ -3,7 +3,7 @@ package io.raftkms.consensus;
 import io.raftkms.consensus.message.MessageCode;
 
 /**
- * Ends the process after a fault during operation. The production implementation halts the JVM; tests only record
+ * Terminates the process after a fault during operation. The production implementation halts the JVM; tests only record
  * the fault.
  */
 @FunctionalInterface

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * The membership of the cluster, from the newest configuration entry in this member's log. An entry takes effect as
  * soon as it is in the log, committed or not. Once the log has such an entry, the members in raftkms.toml are ignored.
  *
- * @param index the index of the configuration entry; -1 if the log has none, then these are the members from
+ * @param index the index of the configuration entry; -1 if the log has none, in which case the members come from
  *     raftkms.toml
  * @param committed whether this member knows that the entry is committed
  * @param changing whether a change is in progress, during which majorities of both the old and the new members are

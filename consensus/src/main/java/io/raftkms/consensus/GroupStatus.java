@@ -13,8 +13,8 @@ import java.util.Optional;
 public record GroupStatus(Leadership leadership, long commitIndex, long appliedIndex, List<Member> members) {
     /**
      * @param address the advertised Raft address, {@code host:port}
-     * @param lastHeard the time since the member last answered; the leader knows it for all members, followers only for
-     *     the leader
+     * @param lastHeard the time since the member last answered; the leader knows this for all members, and a follower
+     *     only for the leader
      * @param matchIndex the highest index in the member's log; known only on the leader
      */
     public record Member(

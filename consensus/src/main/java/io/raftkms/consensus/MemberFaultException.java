@@ -2,7 +2,7 @@ package io.raftkms.consensus;
 
 import io.raftkms.consensus.message.MessageCode;
 
-/** The member cannot start. The message states what was found, where, and what is expected. */
+/** Thrown if the member cannot start. The message states what was found, where, and what is expected. */
 public final class MemberFaultException extends Exception {
     private static final long serialVersionUID = 1L;
     private final MessageCode fault;

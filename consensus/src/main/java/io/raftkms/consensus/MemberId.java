@@ -3,20 +3,20 @@ package io.raftkms.consensus;
 import java.util.Objects;
 
 /**
- * The permanent id of a member. Names may be reused, ids may not. The nonce is drawn when the member's identity is
- * created, and is also part of its certificate.
+ * The permanent id of a member. Names may be reused, but ids may not. The nonce is generated at random when the
+ * member's identity is created, and is also part of its certificate.
  *
- * <p>The nonce also says whether the member is a witness: a voter without keys and links. So the role is in the log and
- * in every certificate of the member, and it cannot change: decision 0110.
+ * <p>The nonce also encodes whether the member is a witness: a voter without keys and links. The role is therefore
+ * recorded in the log and in every certificate of the member, and it cannot change (decision 0110).
  *
- * @param name the name that operators use: 1-32 lower-case letters, digits and hyphens
- * @param nonce 16 lower-case hex digits
+ * @param name the name that operators use: 1-32 lowercase letters, digits and hyphens
+ * @param nonce 16 lowercase hex digits
  */
 public record MemberId(String name, String nonce) {
     private static final String NAME_CHARACTERS = "abcdefghijklmnopqrstuvwxyz0123456789-";
     private static final String HEX_DIGITS = "0123456789abcdef";
 
-    /** The first half of every witness' nonce: "witn" in ASCII. */
+    /** The first half of the nonce of every witness: "witn" in ASCII. */
     public static final String WITNESS_PREFIX = "7769746e";
 
     public MemberId {
@@ -29,7 +29,7 @@ public record MemberId(String name, String nonce) {
         }
     }
 
-    /** Without a regular expression, because ids are parsed several times for each log entry. */
+    /** Avoids a regular expression, because ids are parsed several times for each log entry. */
     private static boolean hasOnly(String allowed, String text) {
         for (int i = 0; i < text.length(); i++) {
             if (allowed.indexOf(text.charAt(i)) < 0) {

@@ -23,20 +23,27 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 
 /**
- * Words the cause of a failure for operators: without the name of a Java class, and the same for each repetition of a
- * failure. The words fit after a colon. A stack trace is for the log. {@code CallFailure} does this for gRPC.
+ * Describes the cause of a failure for operators. The text contains no Java class names, is the same each time the
+ * failure repeats, and is meant to follow a colon. Stack traces belong in the log. {@code CallFailure} does the same
+ * for gRPC failures.
  */
 public final class PlainCause {
     public static final String NO_ANSWER = "no answer in time";
 
-    /** The system's words for a port on which nothing listens. Java and Netty have no exception for only that. */
+    /**
+     * The operating system's message when nothing listens on a port. Java and Netty have no dedicated exception for
+     * this case.
+     */
     private static final String REFUSED = "connection refused";
 
     private static final String CLOSED = "the connection was closed";
 
     private static final String INTERNAL = "an internal error";
 
-    /** As {@code java.io.IOException: }, which a wrapping exception puts before the message of its cause. */
+    /**
+     * Matches a prefix such as {@code java.io.IOException: }, which a wrapping exception puts before the message of its
+     * cause.
+     */
     private static final Pattern CLASS_NAME =
             Pattern.compile("\\b(?:[a-z][a-z0-9]*\\.)+[A-Z][\\w$]*(?:Exception|Error)\\b(?:: )?");
 
@@ -69,7 +76,7 @@ public final class PlainCause {
         return message.isEmpty() ? withoutMessage(cause) : message;
     }
 
-    /** The failure inside those that only carry it to another thread or through an interface. */
+    /** Strips wrapper exceptions that only carry a failure across threads or through an interface. */
     public static Throwable unwrapped(Throwable failure) {
         Throwable cause = failure;
         while (cause.getCause() != null
@@ -107,7 +114,10 @@ public final class PlainCause {
         return file instanceof DirectoryNotEmptyException ? "the directory is not empty" : "it cannot be used";
     }
 
-    /** The innermost failure names the certificate's fault. Netty appends the bytes that it could not read. */
+    /**
+     * Uses the root cause, which says what is wrong with the certificate. Omits the unreadable bytes that Netty appends
+     * to its message.
+     */
     private static String ofTls(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -120,7 +130,7 @@ public final class PlainCause {
         return message.isEmpty() ? withoutMessage(root) : message;
     }
 
-    /** The messages of these name classes and methods. */
+    /** True for programming errors, whose messages contain class and method names. */
     private static boolean isDefect(Throwable failure) {
         return failure instanceof NullPointerException
                 || failure instanceof ClassCastException
@@ -139,7 +149,7 @@ public final class PlainCause {
             return "unknown host";
         }
         if (failure instanceof ConnectException) {
-            // Java's HTTP client drops the system's words.
+            // Java's HTTP client discards the operating system's message.
             return failure.getCause() instanceof UnresolvedAddressException ? "unknown host" : "cannot connect";
         }
         if (failure instanceof EOFException) {

@@ -5,18 +5,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A time in which a member acts as if its network cable were pulled, for drills. It only loses messages, which any
- * network may do, so no safety check knows of it. It is kept in memory and ends by its own timer. Thread-safe.
+ * A period during a drill in which a member behaves as if its network cable were unplugged. A silence only drops
+ * messages, which any network may do, so no safety check needs to know about it. It exists only in memory and ends on a
+ * timer. Thread-safe.
  */
 public final class Silence {
-    /** No silence lasts longer, whoever asks for it. */
+    /** The maximum length of a silence, regardless of who requests it. */
     public static final Duration LONGEST = Duration.ofMinutes(10);
 
     private volatile CompletableFuture<Void> over = CompletableFuture.completedFuture(null);
     private boolean closed;
 
     /**
-     * Begins a silence. Does nothing during one, so that none can be extended, or after {@link #endForGood}.
+     * Begins a silence. Does nothing if a silence is already in progress, so a silence cannot be extended. Also does
+     * nothing after {@link #endForGood}.
      *
      * @throws IllegalArgumentException if it would last longer than {@link #LONGEST}
      */
@@ -33,12 +35,12 @@ public final class Silence {
         return !over.isDone();
     }
 
-    /** Runs a task when the present silence ends, or at once if there is none. The task must not block. */
+    /** Runs a task when the current silence ends, or immediately if there is none. The task must not block. */
     public void afterwards(Runnable task) {
         over.thenRun(task);
     }
 
-    /** For a member that stops: its connections must be able to close. */
+    /** Ends the silence and prevents new ones, so that a member that is shutting down can close its connections. */
     public synchronized void endForGood() {
         closed = true;
         over.complete(null);

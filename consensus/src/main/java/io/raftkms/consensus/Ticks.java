@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Lets periodic tasks share their wake-ups. Waking a thread and filling the processor's caches costs more than most
- * checks do. So each task runs at the multiples of its period, counted from one instant for the whole process: tasks
- * with periods of 100 ms, 500 ms and 1 s wake their thread ten times a second in total.
+ * checks do. Each task therefore runs at multiples of its period, measured from an origin that the whole process
+ * shares. For example, tasks with periods of 100 ms, 500 ms and 1 s wake their thread ten times a second in total.
  *
  * <p>The pause between two runs is at most the period, and at least half of it. Missed runs are skipped.
  */
@@ -37,7 +37,7 @@ public final class Ticks {
         }
     }
 
-    /** The pause of a task that has just ended. */
+    /** The delay until the next run of a task that has just finished. */
     public static Duration untilNext(Duration period) {
         return untilNext(period, System.nanoTime() - ORIGIN_NANOS);
     }

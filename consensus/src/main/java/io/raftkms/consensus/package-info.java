@@ -1,5 +1,5 @@
 /**
- * The replicated ledger of marks. This package has the words that all rooms below it share: members and their
- * settings, leadership, faults. It uses none of them but the ledger.
+ * The replicated ledger of high-water marks. This package holds the types that its subpackages share: members and their
+ * settings, leadership, and faults. Of its subpackages, it uses only the ledger and the message codes.
  */
 package io.raftkms.consensus;

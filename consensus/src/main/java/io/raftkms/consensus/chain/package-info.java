@@ -1,5 +1,5 @@
 /**
- * When a chain's blocks confirm a mark. This depends on a clock, so it stays outside rule and ledger; the leader and
- * the model use it, and it uses nothing else.
+ * Decides when a chain's blocks confirm a mark. The decision depends on a clock, so it is kept out of the rule and the
+ * ledger. The leader and the model use this package; it has no dependencies.
  */
 package io.raftkms.consensus.chain;

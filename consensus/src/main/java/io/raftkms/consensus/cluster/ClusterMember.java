@@ -17,13 +17,13 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
-/** This process as a member of the cluster: the interface for the signer. Thread-safe. */
+/** This process as a member of the cluster. The signer uses the cluster through this interface. Thread-safe. */
 public interface ClusterMember extends AutoCloseable {
     MemberId self();
 
     /**
-     * The members whose answer to the hello is missing before Raft may start here, with reasons, for example {@code b
-     * (no answer), c}. Empty once Raft may start; this member signs nothing before that.
+     * The members that still have to answer the hello before this member may start Raft, with reasons, for example
+     * {@code b (no answer), c}. Empty once Raft may start; this member signs nothing before that.
      */
     default Optional<String> waitingFor() {
         return Optional.empty();
@@ -33,8 +33,8 @@ public interface ClusterMember extends AutoCloseable {
     Leadership leadership();
 
     /**
-     * The time since a leader last proved to be alive: on a follower, since the leader's last message; on the leader,
-     * since a majority (including itself) last answered. Zero for the leader of a cluster of one.
+     * The time since a leader last showed that it is alive: on a follower, since the leader's last message; on the
+     * leader, since a majority (including itself) last answered. Zero for the leader of a single-member cluster.
      */
     Duration sinceLeaderHeard();
 
@@ -48,74 +48,75 @@ public interface ClusterMember extends AutoCloseable {
     void onLeadership(Consumer<Leadership> listener);
 
     /**
-     * True once this member has applied again everything that it had applied before its start. Until then its ledger
-     * may lack reservations that it has already signed, so it answers no requests, submits nothing and is not a ready
-     * leader. True immediately on a first start.
+     * True once this member has replayed every entry that it had applied before it restarted. Until then its ledger may
+     * lack reservations that it has already signed, so it answers no requests, submits nothing and is not a ready
+     * leader. On the very first start, this is true immediately.
      */
     boolean caughtUp();
 
     /**
-     * True if this member has ever applied the enrolment of this key. It knows this from its own records, kept
-     * separately from Raft's files, even before it has applied the log again.
+     * True if this member has ever applied the enrollment of this key. The answer comes from records that are kept
+     * separately from Raft's files, so it is available before the log has been replayed.
      */
     boolean hasRecorded(KeyId key);
 
     /** The number of keys for which {@link #hasRecorded} is true. */
     int recordedKeyCount();
 
-    /** The applied state: immutable and certainly committed, but complete only if {@link #caughtUp}. */
+    /** The applied state: immutable and guaranteed to be committed, but complete only if {@link #caughtUp}. */
     LedgerState ledger();
 
     /**
-     * What {@link #ledger} becomes if all entries in this member's log are committed. They may not be on disk yet, and
-     * another leader may overwrite them, so this never justifies a signature.
+     * The state that {@link #ledger} will have if all entries in this member's log are committed. The entries may not
+     * be on disk yet, and another leader may overwrite them, so this state never justifies a signature.
      */
     default LedgerState expectedLedger() {
         return ledger();
     }
 
     /**
-     * Completes when this member, as a follower, receives the next command. Raft holds locks then: continue on another
-     * thread, where {@link #expectedLedger} has the command.
+     * Completes when this member, as a follower, receives the next command. Raft holds locks at that moment, so
+     * continue on another thread. There, {@link #expectedLedger} includes the command.
      */
     default CompletableFuture<Void> nextAppend() {
         return new CompletableFuture<>();
     }
 
     /**
-     * Proposes a command to this process' Raft server with a new call id. Failures of Raft do not complete the future
-     * exceptionally, but with a {@link Submission}. Callbacks must be short: the future of an applied reservation
-     * completes on the thread that applied it.
+     * Proposes a command to the local Raft server with a new call id. Raft failures are reported as a
+     * {@link Submission}; they do not complete the future exceptionally. Callbacks must be short: the future of an
+     * applied reservation completes on the thread that applied it.
      */
     CompletableFuture<Submission> submit(Command command);
 
     /**
-     * Makes sure, on the leader, that {@link #ledger} has everything that was committed before this call. Writes no log
-     * entry, and waits for nobody while a majority has answered messages that it sent within the shortest
-     * election timeout, since no other member can lead then.
+     * Verifies, on the leader, that {@link #ledger} contains everything that was committed before this call. Writes no
+     * log entry. Does not wait for other members if a majority has answered messages that were sent within the minimum
+     * election timeout, because no other member can be the leader during that time.
      *
-     * @return empty once it is certain, otherwise why it is not
+     * @return empty if the ledger is current; otherwise the reason why that could not be verified
      */
     CompletableFuture<Optional<String>> ledgerIsCurrent();
 
-    /** Whether this member leads, and a follower has confirmed the log up to this index. Never blocks. */
+    /** Whether this member is the leader and the follower has acknowledged the log up to this index. Never blocks. */
     default boolean followerHas(MemberId follower, long index) {
         return false;
     }
 
     /**
-     * Sees to it that a follower soon learns that the log is committed up to this index; otherwise it learns that with
-     * the next entry or heartbeat. Does nothing unless this member leads.
+     * Arranges for a follower to learn promptly that the log is committed up to the given index. Without this call, the
+     * follower learns it from the next entry or heartbeat. Does nothing unless this member is the leader.
      *
-     * @return a term, if the follower has the entry: the caller then has it call {@link #learnCommit}. Empty if Raft
-     *     tells the follower itself, as soon as it has the entry
+     * @return the leader's term if the follower already has the entry; the caller must then ask the follower to call
+     *     {@link #learnCommit}. Empty if Raft itself will notify the follower once the follower has the entry
      */
     default OptionalLong announceCommit(MemberId follower, long index) {
         return OptionalLong.empty();
     }
 
     /**
-     * Takes what {@link #announceCommit} has returned on another member. Ignores it unless that one leads in this term.
+     * Accepts the result of {@link #announceCommit} from another member. Ignores it unless that member is the leader in
+     * the given term.
      */
     default void learnCommit(MemberId leader, long term, long index) {}
 
@@ -130,22 +131,24 @@ public interface ClusterMember extends AutoCloseable {
     CompletableFuture<byte[]> callStatus(MemberId to, byte[] request, Duration deadline);
 
     /**
-     * The members that answer this one, but have not reached its peer port for some seconds: it is blocked, or they
-     * have another address for it. If this member leads, they cannot pass it requests.
+     * The members that answer this member's calls but have not reached its peer port for several seconds. Either the
+     * port is blocked, or they use a different address for it. If this member is the leader, they cannot forward
+     * requests to it.
      */
     default Set<MemberId> membersUnableToCall() {
         return Set.of();
     }
 
     /**
-     * Runs this before each planned end of this member's leadership, and before each lowering of a mark, since open
-     * guesses would outlive both. They begin when the result is complete.
+     * Registers a step that runs before this member gives up leadership as planned, and before it lowers a mark.
+     * Without the step, open guesses would outlive either operation. The operation begins when the step's future
+     * completes.
      */
     default void beforeHandover(Supplier<CompletableFuture<Void>> preparation) {}
 
     /**
-     * Hands leadership over while this member continues to serve. Only on the leader. If another handover is in
-     * progress, this one waits for its end.
+     * Hands leadership over while this member continues to serve. Valid only on the leader. If another handover is in
+     * progress, this handover waits for it to finish.
      *
      * @param to the successor, or empty for the most up-to-date follower
      * @return the new leader; fails with a {@link TransferException} that states the reason
@@ -154,25 +157,25 @@ public interface ClusterMember extends AutoCloseable {
 
     /**
      * Ends this member's leadership without naming a successor. An election follows, which this member may win again.
-     * Only on the leader.
+     * Valid only on the leader.
      *
      * @return completes when this member no longer leads; fails with a {@link TransferException} that states the reason
      */
     CompletableFuture<Void> stepDown(Duration timeout);
 
     /**
-     * Prepares a shutdown: if this member leads and another one can take over, hands leadership over and waits for the
-     * result. Works only once: later calls, including the one in {@link #close}, do nothing, so that nobody waits twice
-     * for a failed handover.
+     * Prepares a shutdown: if this member leads and another member can take over, hands leadership over and waits for
+     * the result. Works only once: later calls, including the one in {@link #close}, do nothing, so that the shutdown
+     * does not wait twice for a failed handover.
      *
-     * @param timeout after which the handover is abandoned
+     * @param timeout the time after which the handover is abandoned
      * @return the new leader, if the handover succeeded; otherwise the reason is logged
      */
     Optional<MemberId> handOverLeadership(Duration timeout);
 
     /**
-     * Sets whether this member stands for election; it does after a start. A member that does not stand still votes and
-     * replicates, and a leader stays leader until leadership is handed over.
+     * Sets whether this member stands for election, which is the default after startup. A member that does not stand
+     * still casts Raft votes and replicates the log, and a leader stays leader until leadership is handed over.
      */
     void standForElection(boolean stands);
 
@@ -180,31 +183,31 @@ public interface ClusterMember extends AutoCloseable {
     GroupConfiguration group();
 
     /**
-     * Accepts Raft's messages from these members although neither this member's log nor its configuration names them.
-     * For a member that was away while they were added: one of them may lead now, and only its messages bring the log
-     * up to date. The log alone still says who has a vote.
+     * Accepts Raft messages from the given members even though they are in neither this member's log nor its
+     * configuration. This is needed if they were added while this member was unreachable: one of them may be the leader
+     * now, and only the leader's messages can bring the log up to date. The log alone still determines who is a voter.
      */
     default void acceptMessagesFrom(Set<MemberId> members) {}
 
     /**
-     * Adds or removes one member. Only on the leader; signing continues meanwhile.
+     * Adds or removes one member. Valid only on the leader; signing continues meanwhile.
      *
      * @param from the membership that the caller based the change on; the change is refused if the membership has
      *     changed since
-     * @param timeout after which the outcome counts as unknown
+     * @param timeout the time after which the outcome is considered unknown
      * @return the new, committed membership; fails with a {@link GroupChangeException} that states the reason
      */
     CompletableFuture<GroupConfiguration> changeGroup(GroupChange change, GroupConfiguration from, Duration timeout);
 
     /**
      * Reports the duration of each fsync of the log, in nanoseconds. The listener runs on the thread that writes the
-     * log, so it must return at once.
+     * log, so it must return immediately.
      */
     default void onFsync(LongConsumer listener) {}
 
     /**
-     * How long the log has been waiting for the disk: for the present fsync or, if this member led when it began, for
-     * any write. Zero if it does not wait. Never blocks.
+     * How long the log has been waiting for the disk; zero if it is not waiting. Covers the current fsync, and any
+     * other write that began while this member was the leader. Never blocks.
      */
     default Duration fsyncUnderWay() {
         return Duration.ZERO;

@@ -10,10 +10,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Finds free loopback ports for members that must know each other's ports before they open them, in tests and
- * demonstrations. The ports are below the range that systems use for outgoing connections, which could take them at any
- * time. Each test process has its own part of the range, and demonstrations have the first. No port is returned twice,
- * so a member that restarts finds its port free.
+ * Finds free loopback ports for tests and demos, where members must know each other's ports before opening them. The
+ * ports are below the ephemeral range, where an outgoing connection could take a port at any time. Each test process
+ * has its own part of the range, and demos use the first part. No port is returned twice, so a member that restarts
+ * finds its port free.
  */
 public final class FreePorts {
     private static final int FROM = 15_000;

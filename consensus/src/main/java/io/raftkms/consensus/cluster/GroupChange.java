@@ -5,7 +5,7 @@ import io.raftkms.consensus.MemberSettings;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** A change of membership by one member. Changes of several members at once do not exist. */
+/** A membership change that adds or removes one member. Changing several members at once is not supported. */
 public sealed interface GroupChange {
     /**
      * Adds a member that is already running, with its own home directory and no data. It becomes a voter, or a listener

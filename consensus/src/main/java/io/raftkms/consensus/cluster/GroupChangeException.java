@@ -1,6 +1,6 @@
 package io.raftkms.consensus.cluster;
 
-/** The membership was not changed, or it is unknown whether it was. The message states why. */
+/** Thrown if a membership change failed or its outcome is unknown. The message states why. */
 public final class GroupChangeException extends Exception {
     private static final long serialVersionUID = 1L;
 

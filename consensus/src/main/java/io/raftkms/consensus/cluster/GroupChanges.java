@@ -45,29 +45,34 @@ import org.apache.ratis.protocol.exceptions.SetConfigurationException;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Changes the membership on the leader, one member at a time, and only if the membership is still the one that the
- * caller based the change on. A new voter must catch up before it gets its vote: Ratis first sends it the log (or a
- * snapshot), as it does for a listener, and only then writes the configuration entry. A new voter is not added as a
- * listener first, because Ratis 3.3 never marks a listener as caught up, and every later change would wait for it.
+ * Changes the membership on the leader, one member at a time, and only if the membership has not changed since the
+ * caller read it. A new voter must catch up before it gets a Raft vote: Ratis first sends it the log (or a snapshot),
+ * as it does for a listener, and only then writes the configuration entry. A new voter is not added as a listener
+ * first, because Ratis 3.3 never marks a listener as caught up, and every later change would wait for it.
  *
  * <table>
- * <caption>What is refused</caption>
- * <tr><td>another change is in progress, or the newest one is not committed<td>CONFLICT
- * <tr><td>a member with that name, id or address already exists; the member to remove does not exist<td>NO_SUCH_CHANGE
- * <tr><td>a voter is added to a cluster of one, or removed from a cluster of three or two: decision 0057<td>TOO_FEW
- * <tr><td>only witnesses would be left as voters<td>TOO_FEW
- * <tr><td>a witness is to be a listener<td>NO_SUCH_CHANGE
- * <tr><td>fewer than a majority of the new voters answer and are up to date<td>QUORUM
- * <tr><td>the member to remove is the leader<td>LEADS
- * <tr><td>the new member, or a listener, does not answer<td>NO_ANSWER
- * <tr><td>the answer of the new member shows that it must not be added<td>UNFIT
+ *   <caption>Refused changes</caption>
+ *   <tr><td>another change is in progress, or the newest one is not committed<td>CONFLICT
+ *   <tr><td>a member with that name, id or address already exists; the member to remove does not exist
+ *       <td>NO_SUCH_CHANGE
+ *   <tr><td>a voter is added to a single-member cluster, or removed from a cluster of three or two (decision 0057)
+ *       <td>TOO_FEW
+ *   <tr><td>only witnesses would be left as voters<td>TOO_FEW
+ *   <tr><td>a witness would be added as a listener<td>NO_SUCH_CHANGE
+ *   <tr><td>fewer than a majority of the new voters answer and are up to date<td>QUORUM
+ *   <tr><td>the member to remove is the leader<td>LEADS
+ *   <tr><td>the new member, or a listener, does not answer<td>NO_ANSWER
+ *   <tr><td>the answer of the new member shows that it must not be added<td>UNFIT
  * </table>
  */
 final class GroupChanges {
     /** With fewer voters, the cluster cannot lose any of them. */
     private static final int FEWEST_VOTERS = 3;
 
-    /** In log entries. A voter that is further behind would delay commits that need it. */
+    /**
+     * The maximum lag of an up-to-date voter, in log entries. A voter that is further behind would delay the commits
+     * that depend on it.
+     */
     private static final long MOST_BEHIND = 1000;
 
     private static final Duration ANSWER = Duration.ofSeconds(2);
@@ -83,7 +88,7 @@ final class GroupChanges {
     private final AtomicLong nextCallId = new AtomicLong(1);
     private final AtomicBoolean underWay = new AtomicBoolean();
 
-    /** @param silent a follower that was not heard for longer than this counts as down */
+    /** @param silent a follower that has not answered for longer than this is considered down */
     GroupChanges(
             RaftServer server,
             RaftGroupId groupId,
@@ -177,7 +182,7 @@ final class GroupChanges {
             return failed(QUORUM, quorumText(voters, upToDate));
         }
         Map<MemberId, Duration> heard = view.lastHeard();
-        // In Ratis, an unreachable listener makes every change fail in which a member has to catch up.
+        // In Ratis, an unreachable listener fails every change that requires a member to catch up.
         for (MemberId listener : current.listeners()) {
             if (!answers(listener, heard)) {
                 return failed(NO_ANSWER, "listener " + listener + " does not answer: start it, or remove it first");
@@ -305,8 +310,8 @@ final class GroupChanges {
     }
 
     /**
-     * A change keeps the addresses in the log: members whose raftkms.toml has another one use that, and would otherwise
-     * not know which is newer.
+     * Keeps the addresses that are already in the log. A member whose raftkms.toml has a different address uses the
+     * configured address. If a change updated the log, that member could not tell which address is newer.
      */
     private List<RaftPeer> peers(List<MemberSettings.Member> members, boolean listeners) {
         return members.stream()

@@ -39,18 +39,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Submits commands to the Raft server of this process. Each submission has a new call id, under a client id that is
- * drawn at start. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
+ * generated at startup. Ratis would answer a repeated pair of these ids from its cache, but only the ledger may decide
  * whether two requests are the same.
  *
  * <table>
- * <caption>Outcomes</caption>
- * <tr><th>Ratis says<th>{@link Submission}
- * <tr><td>(not asked: this member has not caught up with what it had applied before its start)<td>no outcome, never
- *     appended
- * <tr><td>success<td>applied, with the ledger's answer
- * <tr><td>any error before the entry was passed to the log<td>no outcome, never appended
- * <tr><td>any later error (stepped down, closing)<td>no outcome
- * <tr><td>no reply in time<td>no outcome
+ *   <caption>Outcomes</caption>
+ *   <tr><th>result from Ratis<th>{@link Submission}
+ *   <tr><td>(not asked: this member is still replaying its log after a restart)<td>no outcome, never appended
+ *   <tr><td>success<td>applied, with the ledger's answer
+ *   <tr><td>any error before the entry was passed to the log<td>no outcome, never appended
+ *   <tr><td>any later error (stepped down, closing)<td>no outcome
+ *   <tr><td>no reply in time<td>no outcome
  * </table>
  */
 final class InProcessSubmission {
@@ -75,7 +74,7 @@ final class InProcessSubmission {
     /**
      * @param appenders a view of the newest appender of each follower
      * @param executor completes the futures
-     * @param timeout the time after which an outcome counts as unknown
+     * @param timeout the time after which an outcome is considered unknown
      */
     InProcessSubmission(
             RaftServer server,
@@ -107,7 +106,7 @@ final class InProcessSubmission {
      */
     CompletableFuture<Submission> submit(Command command) {
         int now = stateMachine.ledger().version();
-        // Only a key of a newer type leads here, and no ledger of an older version has one enrolled.
+        // This happens only for a key of a newer type, which cannot be enrolled in a ledger of an older version.
         if (now < command.firstVersion()) {
             return CompletableFuture.completedFuture(new Submission.NoOutcome(
                     "the key is not enrolled; run raftkms cluster status to see how to enroll it",
@@ -155,7 +154,7 @@ final class InProcessSubmission {
                         : Optional.of(
                                 "this member's ledger may be out of date: " + (failure == null ? done.getException()
                                         : failure)));
-        // With a lease, Ratis answers at once. A later answer comes on a thread that may hold its locks.
+        // With a lease, Ratis answers immediately. A later answer arrives on a thread that may hold Ratis's locks.
         return doubt.isDone() ? doubt : doubt.thenApplyAsync(Function.identity(), this::complete);
     }
 
@@ -185,7 +184,7 @@ final class InProcessSubmission {
         }
     }
 
-    /** Completes submissions that have no outcome in time. Must be called regularly. */
+    /** Completes submissions that have timed out. Must be called regularly. */
     void expireOverdue() {
         long now = System.nanoTime();
         for (PendingCommand one : open) {

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Hands leadership over to another member. The handover is complete when this member has heard from the new leader.
  *
- * <p>No command is taken during a handover, and Ratis waits for the whole timeout even if the successor has refused. So
- * the successor is asked first whether it stands for election. Handovers run one after the other.
+ * <p>No command is accepted during a handover, and Ratis waits for the whole timeout even if the successor has refused.
+ * The successor is therefore asked first whether it stands for election. Handovers run one after the other.
  */
 final class LeadershipTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
@@ -48,7 +48,7 @@ final class LeadershipTransfer {
     private final Duration attempt;
     private final ClientId client = ClientId.randomId();
     private final AtomicLong nextCallId = new AtomicLong(1);
-    /** Completes when the newest handover has ended, whatever its result. */
+    /** Completes when the newest handover has ended, regardless of its result. */
     private final AtomicReference<CompletableFuture<Void>> newest =
             new AtomicReference<>(CompletableFuture.completedFuture(null));
 
@@ -62,8 +62,8 @@ final class LeadershipTransfer {
     private record Handover(Optional<MemberId> to, Supplier<CompletableFuture<Void>> preparation, long until) {}
 
     /**
-     * @param attempt how long one member may take to take over; a member that was not heard for longer than this is not
-     *     asked
+     * @param attempt the time limit for one member to take over; a member that has not answered for longer than this is
+     *     not asked
      */
     LeadershipTransfer(
             RaftServer server,
@@ -99,7 +99,7 @@ final class LeadershipTransfer {
         }
         boolean led = leads();
         return inTurn(() -> {
-            // The handover that this one has waited for may have done its work.
+            // The previous handover may already have moved leadership to a suitable member.
             Optional<MemberId> done = led ? successor(to, view.leadership(false)) : Optional.empty();
             return done.map(CompletableFuture::completedFuture)
                     .orElseGet(() ->
@@ -148,7 +148,10 @@ final class LeadershipTransfer {
         return view.leadership(false).role() == RaftRole.LEADER;
     }
 
-    /** The leader, if it is another member and the caller has named it or nobody. */
+    /**
+     * Returns the current leader if it is an acceptable successor: it is not this member, and the caller either named
+     * it or named no successor.
+     */
     private Optional<MemberId> successor(Optional<MemberId> to, Leadership now) {
         return now.leader()
                 .filter(leader -> !leader.equals(self) && to.orElse(leader).equals(leader));
@@ -171,7 +174,7 @@ final class LeadershipTransfer {
             return failed("no other voter answers" + (silent.isEmpty() ? "" : " and is eligible for election"));
         }
         MemberId target = found.get();
-        // Not on gRPC's thread: a leader that steps down waits for it.
+        // Do not continue on the gRPC thread, because a leader that steps down waits for that thread.
         return connections.whyNoCandidate(target, attempt).thenComposeAsync(refusal -> {
             if (refusal.isEmpty()) {
                 return handover.preparation()
@@ -197,10 +200,10 @@ final class LeadershipTransfer {
     /**
      * Continues after an attempt in which the target did not become leader. If another member won the election and the
      * caller named no successor, that is a success. If this member won, it tries again. While the election is
-     * undecided, it waits. A target that did not stand at all is not asked again, because nothing can be committed
-     * while it is being waited for.
+     * undecided, it waits. A target that never became a candidate is not asked again, because nothing can be committed
+     * while the leader waits for it.
      *
-     * @param term the term in which the target was asked; if the target stands, the term rises
+     * @param term the term in which the target was asked; if the target becomes a candidate, the term increases
      */
     private CompletableFuture<MemberId> afterFailure(
             Handover handover, MemberId target, long term, Set<MemberId> silent, Throwable cause) {
@@ -231,9 +234,9 @@ final class LeadershipTransfer {
     /**
      * Asks Ratis to transfer leadership. Ratis refuses every command until the transfer succeeds or times out.
      *
-     * <p>If its call to the target fails very quickly, Ratis 3.3 reports the failure but keeps the transfer, without a
-     * timeout. The leader then refuses every command for as long as it leads, and only a new leader ends that. Such a
-     * transfer shows itself by answering a repeated request with the same exception object.
+     * <p>If its call to the target fails very quickly, Ratis 3.3 reports the failure but leaves the transfer pending,
+     * without a timeout. The leader then refuses every command until its leadership ends. A stuck transfer can be
+     * recognized because a repeated request returns the same exception object.
      */
     private CompletableFuture<RaftClientReply> request(MemberId target, long until) {
         long left = Math.max(1, Math.min(attempt.toMillis(), TimeUnit.NANOSECONDS.toMillis(until - System.nanoTime())));

@@ -45,7 +45,7 @@ final class LeadershipWatch implements Runnable, AutoCloseable {
         }
     }
 
-    /** Schedules a check. Returns at once, so callers may hold locks. */
+    /** Schedules a check. Returns immediately, so callers may hold locks. */
     void checkSoon() {
         try {
             thread.execute(this::check);

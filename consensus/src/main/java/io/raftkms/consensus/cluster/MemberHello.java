@@ -29,8 +29,8 @@ import java.util.function.LongSupplier;
 final class MemberHello implements DiskFacts {
     private static final Duration GREETING = Duration.ofSeconds(1);
     /**
-     * The deadline for asking which start answers at a member's address. It is short because the greeting of the newer
-     * start waits meanwhile.
+     * The timeout for asking which start (process) of a member answers at its address. It is short because the newer
+     * start's greeting waits for the result.
      */
     private static final Duration WHO_IS_THERE = Duration.ofMillis(400);
 
@@ -44,9 +44,10 @@ final class MemberHello implements DiskFacts {
     private volatile HelloExchange exchange;
 
     /**
-     * @param missed gets a membership that this member has missed: see {@link MissedGroup}
-     * @param thread judges greetings and answers. That may wait for the disk, which the threads of the calls must not
-     * @param nanoTime measures how long ago another member was heard
+     * @param missed receives a membership that this member has missed: see {@link MissedGroup}
+     * @param thread evaluates greetings and answers. This may wait for the disk, so it must not run on the threads that
+     *     handle calls
+     * @param nanoTime measures how long ago another member was heard from
      */
     MemberHello(
             GroupLayout layout,
@@ -77,7 +78,7 @@ final class MemberHello implements DiskFacts {
                 }));
     }
 
-    /** The members that answer this one, but do not reach it themselves. */
+    /** The members that answer this member's calls but cannot call it themselves. */
     Set<MemberId> membersUnableToCall() {
         return evidence.membersUnableToCall();
     }
@@ -91,7 +92,7 @@ final class MemberHello implements DiskFacts {
         return clients.hello(to, request, deadline).whenCompleteAsync((answer, failure) -> {}, thread);
     }
 
-    /** Creates the exchange in which this start greets the other members. Call it once. */
+    /** Creates the exchange in which this process greets the other members. Call it once. */
     HelloExchange exchange(HelloOutcome outcome, ScheduledExecutorService timer, Duration patience) {
         exchange = new HelloExchange(
                 self,
@@ -107,7 +108,7 @@ final class MemberHello implements DiskFacts {
         return exchange;
     }
 
-    /** Also greets members that were added while this one was running, according to its log. */
+    /** Starts greeting members that the log shows were added while this member was running. */
     void membershipChanged(GroupConfiguration group) {
         HelloExchange asking = exchange;
         if (asking != null) {
@@ -115,7 +116,7 @@ final class MemberHello implements DiskFacts {
         }
     }
 
-    /** Until Raft may start, counts by this membership, which the others have named. */
+    /** Uses the membership that the other members reported to determine the majority, until Raft may start. */
     private void countBy(GroupConfiguration missed) {
         HelloExchange asking = exchange;
         if (asking != null) {
@@ -123,7 +124,7 @@ final class MemberHello implements DiskFacts {
         }
     }
 
-    /** @param take records what the followers have acknowledged; runs before any member is judged */
+    /** @param take records what the followers have acknowledged; runs before any greeting is evaluated */
     void acknowledgements(Runnable take) {
         evidence.setAcknowledgementSource(take);
     }

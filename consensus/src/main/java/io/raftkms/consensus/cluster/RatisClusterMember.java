@@ -67,9 +67,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running member, based on Apache Ratis. It starts in this order: its own files, the peer port, the hello to the
- * other members; then Raft, in {@link RunningRaft}, as soon as the other members allow it. If a step fails, everything
- * opened so far is closed again.
+ * A running member, based on Apache Ratis. At startup it opens its own files, opens the peer port, and sends the hello
+ * to the other members. It starts Raft ({@link RunningRaft}) as soon as the other members allow it. If a step fails,
+ * everything opened so far is closed again.
  */
 public final class RatisClusterMember implements ClusterMember {
     private static final Logger LOG = LoggerFactory.getLogger(RatisClusterMember.class);
@@ -87,9 +87,12 @@ public final class RatisClusterMember implements ClusterMember {
     final ExecutorService calls;
     final ExecutorService snapshotWriting;
     final ScheduledExecutorService timer;
-    /** Runs watches that may wait for the disk, so that a disk that hangs does not block those that detect it. */
+    /**
+     * Runs the periodic checks that may wait for the disk, so that a hung disk does not block the checks that detect
+     * it.
+     */
     final ScheduledExecutorService files;
-    /** Runs only the watches that give up leadership or exit, so that nothing else can hold them up. */
+    /** Runs only the periodic checks that give up leadership or exit, so that nothing else can delay them. */
     final ScheduledExecutorService watchdog;
 
     final MemberStore store;
@@ -114,11 +117,11 @@ public final class RatisClusterMember implements ClusterMember {
      * Settings and services of a member that do not come from its configuration.
      *
      * @param clock checks the validity of certificates
-     * @param nanoTime measures how long ago another member was heard
-     * @param random draws the start id
+     * @param nanoTime measures how long ago another member was heard from
+     * @param random generates the start id
      * @param helloPatience how long a temporary refusal by another member may last, for example because an earlier
      *     start of this member is still running
-     * @param submitTimeout the time after which a submission's outcome counts as unknown
+     * @param submitTimeout the time after which a submission's outcome is considered unknown
      * @param observer is notified of applied entries
      */
     record Options(
@@ -131,13 +134,13 @@ public final class RatisClusterMember implements ClusterMember {
             AppliedObserver observer) {}
 
     /**
-     * Checks the member's files and starts it: the peer port, the hello to the others, then Raft. In a cluster of one,
-     * this returns when Raft is running. Otherwise it returns earlier: Raft starts when a majority of the members
-     * allows it, and until then {@link #waitingFor} names the missing members.
+     * Checks the member's files and starts it: the peer port, the hello to the others, then Raft. In a single-member
+     * cluster, this returns when Raft is running. Otherwise it returns earlier: Raft starts when a majority of the
+     * members allows it, and until then {@link #waitingFor} names the missing members.
      *
      * @param handler answers calls from the other members; may be called before this method returns
-     * @param failStop ends the process after a fault during operation, or when another member refuses to let this one
-     *     run
+     * @param failStop terminates the process after a fault during operation, or when another member refuses to let this
+     *     one run
      * @param clock checks the validity of certificates
      * @param observer is notified of applied entries; may be called before this method returns
      * @throws MemberFaultException if the member cannot start; the message says why, and everything is closed again
@@ -219,7 +222,8 @@ public final class RatisClusterMember implements ClusterMember {
         PortBinding peerPort = new PortBinding("peer", settings.bindHost(), self.peerPort()).requireFree(isAlone());
         roster = new Roster(layout.configured(), this::loggedGroup);
         clients = opened.add(new PeerClients(settings, tls, calls, timer, silence));
-        // Counts from here. The checks of a long log on a slow disk are no time in which a leader could be heard.
+        // Start the clock only now. Checking a long log on a slow disk takes time, and no leader can reach this member
+        // during those checks.
         contact = new LeaderContact(System::nanoTime);
         hello = new MemberHello(
                 layout, store, peers, this::place, clients, this::missed, greetings, options.nanoTime());
@@ -281,7 +285,7 @@ public final class RatisClusterMember implements ClusterMember {
         return Optional.ofNullable(raft);
     }
 
-    /** The newest membership in the log; without members while the log is not open. */
+    /** The newest membership in the log; it has no members while the log is not open. */
     GroupConfiguration loggedGroup() {
         return raft().map(running -> running.view.group()).orElseGet(() -> GroupConfiguration.configured(List.of()));
     }
@@ -291,7 +295,7 @@ public final class RatisClusterMember implements ClusterMember {
         return raft().map(running -> running.view.isLeaving()).orElse(false);
     }
 
-    /** True if no leader was heard for so long that the other members should be asked. */
+    /** True if this member has not heard from a leader for so long that it should ask the other members. */
     boolean isLeaderless() {
         return contact.since().compareTo(settings.timeouts().leaderless()) > 0;
     }
@@ -302,8 +306,8 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     /**
-     * Lets the members of a membership that this one has missed call it, and opens channels to them. If it hears no
-     * leader, one of them may need its vote.
+     * Handles a membership change that this member missed: accepts calls from the listed members and opens channels to
+     * them. If there is no leader, one of them may also need this member's Raft vote.
      */
     private void missed(GroupConfiguration group) {
         group.members().forEach(clients::ensureChannel);
@@ -378,7 +382,7 @@ public final class RatisClusterMember implements ClusterMember {
 
     @Override
     public CompletableFuture<Optional<String>> ledgerIsCurrent() {
-        // A follower would ask the leader, by a call that the Raft port does not take.
+        // A follower would forward the read to the leader, using a call that the Raft port does not accept.
         if (raft().isPresent() && !leadership().ready()) {
             return CompletableFuture.completedFuture(Optional.of("this member is not the leader"));
         }
@@ -432,8 +436,8 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     /**
-     * As {@link #callStatus}, for a secret: on a connection of its own, whose handshake fails unless the other member
-     * shows the certificate with this fingerprint.
+     * Like {@link #callStatus}, but for sending a secret. Uses a dedicated connection, whose handshake fails unless the
+     * other member presents the certificate with the given fingerprint.
      */
     public CompletableFuture<byte[]> callStatusOfCertificate(
             MemberSettings.Member to, String fingerprint, byte[] request, Duration deadline) {
@@ -478,12 +482,14 @@ public final class RatisClusterMember implements ClusterMember {
     }
 
     /**
-     * True if this member may request votes now: it stands for election, and Ratis would count the votes by the newest
-     * membership that this member knows. Checked right before each vote request is sent. If false, this member also
-     * refuses a leader's request to become a candidate. Ratis keeps its timers running and loses each pre-vote, which
-     * does not raise the term, and the member follows, votes and replicates as usual. Ratis' own way to pause elections
-     * is not used: a follower that loses its leader during such a pause stops its timer and never starts another one,
-     * even after the pause ends.
+     * True if this member may request Raft votes now: it stands for election, and Ratis would count the votes using the
+     * newest membership that this member knows. Checked right before each vote request is sent.
+     *
+     * <p>If false, this member also refuses a leader's request to become a candidate. Ratis keeps its timers running
+     * and loses each pre-vote, which does not raise the term. The member follows, votes and replicates as usual.
+     *
+     * <p>Ratis's own mechanism for pausing elections is not used. A follower that loses its leader during such a pause
+     * stops its timer and never starts another one, even after the pause ends.
      */
     boolean mayRequestVotes() {
         return stands
@@ -500,7 +506,7 @@ public final class RatisClusterMember implements ClusterMember {
         return tls;
     }
 
-    /** {@inheritDoc} The configured members while Raft does not run. */
+    /** {@inheritDoc} Returns the configured members while Raft is not running. */
     @Override
     public GroupConfiguration group() {
         return raft().map(running -> running.view.group()).orElseGet(layout::configured);
@@ -531,7 +537,7 @@ public final class RatisClusterMember implements ClusterMember {
                 .toString());
     }
 
-    /** {@inheritDoc} Only the configured members while Raft does not run. */
+    /** {@inheritDoc} Lists only the configured members while Raft is not running. */
     @Override
     public GroupStatus status() {
         Leadership leadership = leadership();
@@ -557,7 +563,7 @@ public final class RatisClusterMember implements ClusterMember {
         return member.listener() ? RaftRole.LISTENER : RaftRole.FOLLOWER;
     }
 
-    /** Raft on this member, for tests under load and faults. It must be running. */
+    /** Exposes this member's Raft instance to load and fault tests. Raft must be running. */
     RunningRaft running() {
         return raft().orElseThrow();
     }
@@ -614,7 +620,7 @@ public final class RatisClusterMember implements ClusterMember {
         @Override
         public void halt(MessageCode fault, String detail, Throwable cause) {
             if (armed) {
-                // Do not write to the program's log before this: a blocked log must not keep the member from ending.
+                // Do not log before this call: blocked log output must not prevent the member from exiting.
                 target.halt(fault, detail, cause);
             } else {
                 LOG.debug("While closing: {}: {}", fault, detail);
@@ -631,7 +637,9 @@ public final class RatisClusterMember implements ClusterMember {
         }
     }
 
-    /** What a member has opened so far. Closes it in reverse order, and continues if something fails to close. */
+    /**
+     * The resources that a member has opened so far. Closes them in reverse order, and continues if one fails to close.
+     */
     static final class OpenResources implements AutoCloseable {
         private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 

@@ -10,10 +10,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects that this member was removed from the cluster, and ends the process. Its own log may say so. More often it
- * does not, because the leader stops sending entries to a member as soon as the removal is committed. While this member
- * hears no leader, it therefore asks the other members. If one of them knows a newer membership without this member,
- * the process ends.
+ * Detects that this member was removed from the cluster, and terminates the process. The member's own log may record
+ * the removal. More often it does not, because the leader stops sending entries to a member as soon as the removal is
+ * committed. While this member does not hear from a leader, it therefore asks the other members. If one of them knows a
+ * newer membership without this member, the process exits.
  */
 final class RemovalWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalWatch.class);

@@ -58,8 +58,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft on this member, which starts once the other members allow it: see {@link RatisClusterMember}. First the state
- * machine, the port and the server; then what needs a running server; then, in {@link #watch}, what looks after it.
+ * This member's Raft instance, which starts once the other members allow it; see {@link RatisClusterMember}. The
+ * constructor creates the state machine, the port and the server, and then the components that need a running server.
+ * Finally, {@link #watch} starts the periodic checks.
  */
 final class RunningRaft {
     private static final Logger LOG = LoggerFactory.getLogger(RunningRaft.class);
@@ -77,7 +78,7 @@ final class RunningRaft {
     final RaftConnections connections;
     final CommitNotices notices;
     final StalledLeader stall;
-    /** For each follower the newest appender, which has ended if this member no longer leads. */
+    /** The newest appender for each follower. The appenders are stopped if this member is no longer the leader. */
     final Map<RaftPeerId, FollowerAppender> appenders = new ConcurrentHashMap<>();
 
     private final RatisClusterMember member;
@@ -93,7 +94,7 @@ final class RunningRaft {
     /**
      * Starts Raft.
      *
-     * @throws MemberFaultException if the server does not start; it is closed again then
+     * @throws MemberFaultException if the server does not start; in that case it is closed again
      */
     RunningRaft(RatisClusterMember member) throws MemberFaultException {
         this.member = member;
@@ -141,7 +142,7 @@ final class RunningRaft {
                         moved));
         acknowledgements = new Acknowledgements(division, this::matchIndexes, member.hello);
         member.hello.acknowledgements(acknowledgements::record);
-        // A member that was not heard for longer than this counts as down.
+        // A member that has not answered for longer than this is considered down.
         Duration silent = settings.timeouts().max().multipliedBy(2);
         connections = new RaftConnections(server, division);
         transfer = new LeadershipTransfer(server, member.layout.groupId(), settings.self(), view, connections, silent);
@@ -152,7 +153,7 @@ final class RunningRaft {
         notices = new CommitNotices(division);
     }
 
-    /** As {@link DivisionView#matchIndexes}, but cheap enough for every signature. */
+    /** Like {@link DivisionView#matchIndexes}, but cheap enough to call for every signature. */
     private Map<MemberId, Long> matchIndexes() {
         Map<MemberId, Long> matched = new HashMap<>();
         for (FollowerAppender appender : appenders.values()) {
@@ -230,9 +231,9 @@ final class RunningRaft {
     }
 
     /**
-     * Prevents Ratis from ending the process. It would do so when its port cannot be bound, and it replaces the handler
-     * of uncaught exceptions for that purpose. Instead, Ratis throws an exception, and the previous handler is
-     * restored.
+     * Prevents Ratis from terminating the process. By default, Ratis exits if it cannot bind its port, and installs its
+     * own uncaught exception handler for that purpose. After this call, Ratis throws an exception instead, and the
+     * previous handler is back in place.
      */
     private static void neverExit() {
         Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
@@ -253,7 +254,10 @@ final class RunningRaft {
                 MessageCode.RAFT_START_FAILED, "Raft did not start: " + failure.getMessage(), failure);
     }
 
-    /** Called for each new leader, before the first entry of its term is accepted: the vote file must not be older. */
+    /**
+     * Called for each new leader, before the first entry of its term is accepted. Ensures that the Raft vote file does
+     * not hold an older term.
+     */
     private void leads(RaftPeerId leader, long term) {
         if (leader.equals(GroupLayout.peerId(member.self()))) {
             votes.forceOwnVote(term, leader.toString());
@@ -263,7 +267,7 @@ final class RunningRaft {
         }
     }
 
-    /** Begins everything that runs regularly from now on. */
+    /** Starts all periodic tasks. */
     void watch() throws MemberFaultException {
         MemberSettings.Timeouts timeouts = member.settings.timeouts();
         every(RaftConnections.CHECK_INTERVAL, unlessSilent(connections::connect));
@@ -280,7 +284,7 @@ final class RunningRaft {
         member.contact.firstCommit().thenRun(patience::end);
         ElectionTimeoutMax.lengthen(division.properties(), timeouts.leaderless(), member.contact.firstCommit());
 
-        // Once per election timeout would be enough for the contact, but a tick may come late.
+        // LeaderContact needs only one observation per election timeout, but a tick may be late.
         every(
                 timeouts.min().dividedBy(2),
                 member.leadershipWatch,
@@ -407,9 +411,9 @@ final class RunningRaft {
     }
 
     /**
-     * The time since a leader last proved to be alive. Called several times for each signature, so it asks Ratis only
-     * if the last known proof is not recent. A stalled member counts as leaderless at once: it cannot follow the next
-     * leader before its disk has stored the new term.
+     * The time since a leader last showed that it is alive. Called several times for each signature, so it asks Ratis
+     * only if the last known contact is not recent. A stalled member is considered leaderless immediately, because it
+     * cannot follow the next leader before its disk has stored the new term.
      */
     Duration sinceLeaderHeard() {
         Duration since = member.contact.since();

@@ -28,11 +28,11 @@ public sealed interface Submission {
     record Times(long appended, long committed) {}
 
     /**
-     * It is unknown whether the command was committed; it may still be, unless {@code neverAppended}. Submit the
-     * same bytes again to the current leader.
+     * It is unknown whether the command was committed; it may still be, unless {@code neverAppended}. Submit the same
+     * bytes again to the current leader.
      *
      * @param leader the current leader, if known
-     * @param neverAppended whether the command certainly did not reach the log
+     * @param neverAppended whether the command definitely did not reach the log
      */
     record NoOutcome(String reason, Optional<MemberId> leader, boolean neverAppended) implements Submission {}
 }

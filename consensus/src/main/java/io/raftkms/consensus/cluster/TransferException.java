@@ -1,12 +1,12 @@
 package io.raftkms.consensus.cluster;
 
-/** Leadership was not handed over; the message states the reason. */
+/** Thrown if leadership was not handed over; the message states the reason. */
 public final class TransferException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final boolean begun;
 
-    /** For a handover during which commands were refused. */
+    /** Creates the exception for a handover during which commands were refused. */
     public TransferException(String message, Throwable cause) {
         this(message, cause, true);
     }
@@ -16,7 +16,7 @@ public final class TransferException extends Exception {
         this.begun = begun;
     }
 
-    /** Whether the leader had stopped taking commands. If not, the attempt has delayed no signature. */
+    /** Whether the leader had stopped accepting commands. If not, the attempt did not delay any signature. */
     public boolean begun() {
         return begun;
     }

@@ -1,2 +1,2 @@
-/** A member of the cluster, as the signer uses it: its start, submissions, membership and leadership. */
+/** The signer's interface to a cluster member: startup, command submission, membership and leadership. */
 package io.raftkms.consensus.cluster;

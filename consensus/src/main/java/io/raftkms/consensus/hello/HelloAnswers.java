@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the greetings of other members. Starts before Raft and ends after it. */
+/** Answers the greetings of other members. Starts before Raft and stops after it. */
 public final class HelloAnswers {
     private static final Logger LOG = LoggerFactory.getLogger(HelloAnswers.class);
 
@@ -30,7 +30,7 @@ public final class HelloAnswers {
     /**
      * @param group finds the role of a member
      * @param calls asks which start answers at a member's address
-     * @param missed learns which membership the others have
+     * @param missed receives the memberships that other members report
      */
     public HelloAnswers(
             Supplier<HelloFacts> self,
@@ -81,8 +81,8 @@ public final class HelloAnswers {
     }
 
     /**
-     * Judges a greeting and records the result in one step. If two starts of a member greet at the same time, the
-     * second one is judged with the first already on record.
+     * Evaluates a greeting and records the result atomically. If two starts of a member greet at the same time, the
+     * first is recorded before the second is evaluated.
      */
     private synchronized HelloVerdict settle(HelloFacts told, long arrived, boolean olderIsGone) {
         evidence.saveEvidence();
@@ -112,8 +112,8 @@ public final class HelloAnswers {
             HelloFacts there = HelloMessages.reply(answer).facts();
             return there.member().equals(told.member()) && !there.startId().equals(told.startId());
         } catch (HelloFormatException e) {
-            // A process with this member's certificate sends an invalid answer, so it is not the start that is
-            // greeting.
+            // A process with this member's certificate sent an invalid answer, so it cannot be the process that sent
+            // the greeting.
             return true;
         }
     }

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Greets every other member: several times a second until Raft may start, then once a second for as long as this member
- * runs. So members that could not be reached are asked again, all members learn what is durable on the disks of the
- * others, and an old start of a member learns that a newer one was seen.
+ * runs. The repetition has three purposes: unreachable members are retried, every member learns what is durable on the
+ * other members' disks, and an old process of a member learns that a newer start was seen.
  */
 public final class HelloExchange implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HelloExchange.class);
@@ -50,7 +50,10 @@ public final class HelloExchange implements AutoCloseable {
     private final Set<MemberId> greeted = ConcurrentHashMap.newKeySet();
     private volatile GroupConfiguration group = new GroupConfiguration(-1, false, false, List.of());
 
-    /** Who is asked until Raft may start, which of them have a vote (as may this member), and what they said. */
+    /**
+     * The members to ask until Raft may start. The next fields hold the voters, which may include this member, and the
+     * answers so far.
+     */
     private volatile Set<MemberId> others;
 
     private Set<MemberId> voters;
@@ -66,7 +69,7 @@ public final class HelloExchange implements AutoCloseable {
 
     /**
      * @param members all configured members, because the membership in the log is not known yet
-     * @param voters the members that have a vote
+     * @param voters the members that have a Raft vote
      * @param timer schedules the greetings; the caller shuts it down
      * @param patience how long a temporary refusal may last
      */
@@ -99,8 +102,8 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * Starts greeting. In a cluster of one there is nobody to ask, so this method itself calls {@link
-     * HelloOutcome#accepted}.
+     * Starts greeting. In a single-member cluster there is no other member to ask, so this method itself calls
+     * {@link HelloOutcome#accepted}.
      */
     public void start() {
         checkProgress();
@@ -109,8 +112,8 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * Also greets members that are not in this member's configuration, because they were added while it was running,
-     * and tells this membership to members that missed it.
+     * Starts greeting members that are missing from this member's configuration because they were added while it was
+     * running. Also reports the given membership to members that missed it.
      *
      * @param newest the newest membership in this member's log
      */
@@ -120,8 +123,8 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * Until Raft may start, asks the members of this membership instead of the configured ones, and counts by its
-     * voters. Answers and refusals stay.
+     * Switches from the configured members to the given membership, both for greetings and for counting the majority.
+     * Has no effect once Raft may start. Earlier answers and refusals are kept.
      *
      * @param missed a newer membership than the one in this member's files, from {@link MissedGroup}
      */
@@ -160,7 +163,7 @@ public final class HelloExchange implements AutoCloseable {
                     try {
                         handleAnswer(other, asked, left, bytes, failure);
                     } catch (RuntimeException e) {
-                        // Keep greeting after any failure. If the disk failed, the process ends anyway.
+                        // Keep greeting after any failure. If the disk failed, the process exits anyway.
                         LOG.error("cannot process the hello reply from {}", other, e);
                     } finally {
                         scheduleNext(other);
@@ -185,8 +188,8 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * Processes an answer; returns a refusal only if it must end this member. A refusal stands until the same member
-     * gives another answer.
+     * Processes an answer. Returns a refusal only if this member must exit because of it. A refusal remains in effect
+     * until the refusing member gives a different answer.
      */
     private Optional<HelloVerdict.Refuse> evaluate(MemberId other, long left, byte[] bytes, Throwable failure) {
         if (failure != null) {
@@ -210,8 +213,8 @@ public final class HelloExchange implements AutoCloseable {
         if (!facts.member().equals(other)) {
             return missing(other, "it identifies itself as " + facts.member());
         }
-        // A member that must not run itself, according to this member's records, cannot vouch for this one. It will be
-        // refused when it greets this member.
+        // If the local records show that the other member must not run, it cannot vouch for this member. It will be
+        // refused when it sends its own greeting.
         if (HelloRule.judge(self.get().clusterId(), peers.current(), MembershipRole.UNKNOWN, facts)
                 instanceof HelloVerdict.Refuse refuse) {
             return missing(other, "it is not allowed to run: " + refuse.evidence());
@@ -271,9 +274,9 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * True if a majority of the voters allows this member to run; if it is a voter, it counts itself. An unformed voter
-     * counts only if it has the same count and so is about to form with this member; otherwise it is not part of the
-     * cluster.
+     * True if no member refuses and a majority of the voters allows this member to run. This member counts toward the
+     * majority if it is a voter. An unformed voter counts only if it reports the same count and is therefore about to
+     * form the cluster with this member. Any other unformed voter is not part of the cluster.
      */
     private boolean suffices(PeersFile file) {
         long yes = voters.stream()
@@ -309,8 +312,8 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * The members whose acceptance is missing before Raft may start, with reasons, for example {@code b (no answer), c
-     * (no answer yet)}; empty once it may.
+     * The members that still have to accept this member before Raft may start, with reasons, for example
+     * {@code b (no answer), c (no answer yet)}; empty once Raft may start.
      */
     public synchronized Optional<String> waitingFor() {
         if (accepted || ended) {
@@ -350,32 +353,33 @@ public final class HelloExchange implements AutoCloseable {
     }
 
     /**
-     * The next step of an unformed member, from the answers of one round: a pure function. Decision 0035 explains why
+     * The next step of an unformed member, computed as a pure function of one round of answers. A <i>count</i> lists
+     * the founding members with the first start id of each member's data directory. Decision 0035 explains why
      * formation takes two steps.
      *
      * <table>
-     *   <caption>Own state and answers</caption>
+     *   <caption>Local state and answers</caption>
      *   <tr><th>answers<th>step
-     *   <tr><td>a formed member has counted this data directory<td>form with its count
+     *   <tr><td>a formed member has counted this data directory<td>form with that member's count
      *   <tr><td>more than half of the other voters accept this member as joining<td>form without a count
      *   <tr><td>this member was created to join<td>wait: it takes no part in the formation
      *   <tr><td>not all others have answered<td>wait
-     *   <tr><td>one of them is formed (and did not count this one)<td>wait: it will refuse this member, or the
-     *       membership will show whether this one joins
+     *   <tr><td>one of them is formed (and did not count this member)<td>wait: it will refuse this member, or the
+     *       membership will show whether this member joins
      *   <tr><td>all are unformed; this member's count does not match exactly these data directories<td>count again,
      *       ask again
-     *   <tr><td>all are unformed and report the same count<td>form with it
+     *   <tr><td>all are unformed and report the same count<td>form with that count
      *   <tr><td>all are unformed; some do not report the same count yet<td>wait
      * </table>
      *
-     * "All" excludes members that were created to join. It includes listeners, because they too start with an empty
+     * <p>"All" excludes members that were created to join. It includes listeners, because they too start with an empty
      * disk only once.
      */
     sealed interface FormationStep {
         /** Keep asking. */
         record Wait() implements FormationStep {}
 
-        /** Make this count durable, forget the answers and ask again. Only answers after that can confirm the count. */
+        /** Make this count durable, forget the answers and ask again. Only later answers can confirm the count. */
         record Count(Map<MemberId, String> count) implements FormationStep {}
 
         /** Record durably that this member is formed. After that Raft may run. */
@@ -385,7 +389,7 @@ public final class HelloExchange implements AutoCloseable {
          * @param own the records of this member, which is unformed
          * @param joins whether this member was created to join a running cluster
          * @param others all other members
-         * @param voters all members that have a vote, which may include this one
+         * @param voters all members that have a Raft vote, which may include this one
          * @param answers the answers of this round, all given after this member's count became durable; none of them is
          *     a refusal
          */

@@ -228,13 +228,13 @@ public final class HelloMessages {
      * @param clusterId the cluster for which it is configured
      * @param member its id, which its certificate confirms
      * @param firstStartId the id of the first start ever on its data directory
-     * @param startNumber the number of this start, from 1
+     * @param startNumber the number of this start, starting at 1
      * @param startId the id of this start
      * @param joins whether it was created to join a running cluster; it then takes no part in the formation
      * @param formed whether the member is formed, so that Raft may run on it
      * @param counted the first start ids that it counted to form the cluster; empty before that
-     * @param begun what was durable on its disk when this start began
-     * @param now what is durable on its disk now
+     * @param begun the durable state of its disk when this start began
+     * @param now the current durable state of its disk
      */
     public record HelloFacts(
             String clusterId,
@@ -263,7 +263,7 @@ public final class HelloMessages {
         }
     }
 
-    /** What a member asks or tells another one. */
+    /** A hello request from one member to another. */
     sealed interface HelloCall {
         /** Asks which start of a member answers at this address. */
         record WhichStart() implements HelloCall {}
@@ -283,7 +283,7 @@ public final class HelloMessages {
      */
     record HelloReply(HelloVerdict verdict, HelloFacts facts) {}
 
-    /** The bytes are not a hello message that this program knows. The message states why. */
+    /** Thrown if the bytes are not a hello message that this program supports. The message states why. */
     static final class HelloFormatException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -297,9 +297,9 @@ public final class HelloMessages {
     }
 
     /**
-     * What is durable on a member's disk.
+     * The durable state of a member's disk.
      *
-     * @param voteTerm the term in its vote file; 0 before the first vote
+     * @param voteTerm the term in its Raft vote file; 0 before the first vote
      * @param end the last entry in the log or snapshot; empty if there is none
      */
     public record DurableState(long voteTerm, Optional<LogPosition> end) {

@@ -9,23 +9,23 @@ import io.raftkms.consensus.storage.PeersFile;
 import java.util.Optional;
 
 /**
- * Decides whether another member may run, from the records of this member and the facts that the other one reports: a
- * pure function. The first row that matches decides. Formed means that Raft may run there; counted are the members that
- * took part when the cluster was formed.
+ * Decides whether another member may run. The verdict is a pure function of this member's records and the facts that
+ * the other member reports. The first matching row applies; "it" is the other member. A member is <i>formed</i> once
+ * Raft may run on it. A member is <i>counted</i> if it took part in forming the cluster.
  *
  * <table>
  *   <caption>This member's records against the reported facts</caption>
  *   <tr><th>condition<th>verdict
- *   <tr><td>the other member names another cluster<td>refuse OTHER_CLUSTER
- *   <tr><td>it is not in the membership, although it was once or was not created to join<td>refuse REPLACED
+ *   <tr><td>the other member names a different cluster<td>refuse OTHER_CLUSTER
+ *   <tr><td>it is not in the membership, and either used to be a member or was not created to join<td>refuse REPLACED
  *   <tr><td>this member is not formed itself, so it has no records<td>accept
  *   <tr><td>its first start id differs from the one with which it was counted or seen<td>refuse BEGUN_ANEW
  *   <tr><td>the same start was already accepted<td>accept (*)
- *   <tr><td>a start with the same number but another id was accepted<td>refuse TWIN_START
+ *   <tr><td>a start with the same number but a different id was accepted<td>refuse TWIN_START
  *   <tr><td>a start with a higher number was accepted<td>refuse NEWER_START
  *   <tr><td>it was formed before, but now reports that it is not<td>refuse FORMED_BEFORE
  *   <tr><td>it once acknowledged more entries than its log had at this start<td>refuse LOG_OLD
- *   <tr><td>it once reported a higher term than its vote file had at this start<td>refuse VOTE_OLD
+ *   <tr><td>it once reported a higher term than its Raft vote file had at this start<td>refuse VOTE_OLD
  *   <tr><td>an earlier start was accepted<td>accept unless the earlier start still answers (*)
  *   <tr><td>no start of it was seen yet<td>accept (*)
  * </table>
@@ -35,11 +35,12 @@ import java.util.Optional;
  * <table>
  *   <caption>Unformed members that were not counted</caption>
  *   <tr><th>role in the membership<th>verdict
- *   <tr><td>listener: an empty log does no harm, it only has to catch up<td>accept, it joins
- *   <tr><td>none, never had one, and was created to join: it has to run before it is added<td>accept, it joins
- *   <tr><td>voter, and this member has counted others or the other was created to join<td>refuse BEGUN_ANEW: it was
- *       already running when it got its vote
- *   <tr><td>voter, and this member joined after the formation: the other may be the last one to form<td>not yet
+ *   <tr><td>listener: an empty log does no harm, because it only has to catch up<td>accept, it joins
+ *   <tr><td>never had a role, and was created to join: it must be running before it can be added<td>accept, it joins
+ *   <tr><td>voter, and this member has counted others or the other member was created to join<td>refuse BEGUN_ANEW:
+ *       it must have run before in order to become a voter
+ *   <tr><td>voter, and this member joined after the formation: the other member may be the last one to form<td>not
+ *       yet
  *   <tr><td>unknown<td>not yet
  * </table>
  */
@@ -47,8 +48,8 @@ public final class HelloRule {
     private HelloRule() {}
 
     /**
-     * @param clusterId the cluster of the member that judges
-     * @param own the records of the member that judges
+     * @param clusterId the cluster id of this member
+     * @param own the records of this member
      * @param place the role of the other member
      * @param told the facts that the other member reports; its certificate has already confirmed its id
      */
@@ -128,19 +129,20 @@ public final class HelloRule {
         return new HelloVerdict.Refuse(reason, evidence);
     }
 
-    /** The verdict of a member on the facts of another one. */
+    /** One member's verdict on whether another member may run. */
     public sealed interface HelloVerdict {
         /**
-         * Nothing in this member's records speaks against the other member.
+         * Nothing in this member's records prevents the other member from running.
          *
-         * @param joins whether it is unformed because it joins a running cluster; it never had a vote
+         * @param joins whether the other member is unformed because it is joining a running cluster; it has never been
+         *     a voter
          */
         record Accept(boolean joins) implements HelloVerdict {
             static final Accept PLAIN = new Accept(false);
         }
 
         /**
-         * It may run unless the previously accepted start still answers at the member's address.
+         * The other member may run unless the previously accepted start still answers at the member's address.
          *
          * @param joins see {@link Accept}
          */
@@ -150,12 +152,12 @@ public final class HelloRule {
         record NotYet() implements HelloVerdict {}
 
         /**
-         * It must not run.
+         * The other member must not run.
          *
          * @param evidence the evidence from this member's records, in a few words for the operator; printable ASCII
          */
         record Refuse(HelloReason reason, String evidence) implements HelloVerdict {
-            /** Explains to operators why the refused member ends, and what to do. */
+            /** Explains to operators why the refused member exits, and what to do. */
             String text(MemberId by) {
                 if (reason == HelloReason.REPLACED) {
                     return "The cluster has removed this member and continues without it. Member " + by.name()
@@ -167,10 +169,12 @@ public final class HelloRule {
         }
     }
 
-    /** Why a member refuses to let another one run. The number is part of the messages: never change or reuse it. */
+    /**
+     * Why a member refuses to let another member run. The number is part of the wire format: never change or reuse it.
+     */
     public enum HelloReason {
         OTHER_CLUSTER(1, MessageCode.HELLO_NOT_A_MEMBER, false, "it belongs to a different cluster"),
-        /** Ends the member with the same fault as a running member that detects its own removal. */
+        /** The member exits with the same fault as a running member that detects its own removal. */
         REPLACED(2, MessageCode.MEMBER_REMOVED, false, "the cluster has replaced or removed this member"),
         BEGUN_ANEW(
                 3,

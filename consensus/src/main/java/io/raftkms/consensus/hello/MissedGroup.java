@@ -10,24 +10,25 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Finds the membership that this member has missed. While it was away, members that it knows may have been
- * replaced. Then nobody may be left whom it would ask, and it would refuse the calls of those that it needs. So
- * each member that runs tells the others of a membership whose entry their log lacks.
+ * Discovers a membership change that this member missed. While this member was unreachable, the members that it knows
+ * may have been replaced. It might then have no member left to ask, and would refuse calls from the members that it
+ * needs. Every running member therefore reports its membership to any member whose log lacks that entry.
  *
  * <table>
- * <caption>What this member does with a membership that another one names</caption>
- * <tr><td>its own log reaches the entry<td>ignores it: the log says who is a member
- * <tr><td>it has not accepted the greeting of the caller (removed, of another cluster, without its data), or is not
- *     formed itself<td>ignores it
- * <tr><td>the membership gives this member or the caller no vote<td>ignores it
- * <tr><td>with this member, the callers that name it last are no majority of its voters<td>waits for others
- * <tr><td>else<td>uses it until its log says more
+ *   <caption>How this member handles a reported membership</caption>
+ *   <tr><td>this member's log already reaches the entry<td>ignore it: the log determines the membership
+ *   <tr><td>this member is not formed, or has not accepted the caller's greeting (the caller was removed, belongs to a
+ *       different cluster, or lost its data)<td>ignore it
+ *   <tr><td>this member or the caller is not a voter in the reported membership<td>ignore it
+ *   <tr><td>this member and the callers whose latest report is this membership are not a majority of its voters
+ *       <td>wait for more reports
+ *   <tr><td>otherwise<td>use it until the log has newer information
  * </table>
  *
- * <p>A member that was removed cannot bring an older membership into use. The change that removed it is in the logs
- * of a majority of the older membership, and no member names a membership that its log has replaced. So the older
- * one finds no majority here. And what is used never counts votes: a candidate and a leader count by their own log
- * (decision 0056).
+ * <p>A removed member cannot cause an older membership to be used. The change that removed it is in the logs of a
+ * majority of the older membership, and no member reports a membership that its own log has superseded. The older
+ * membership therefore cannot reach a majority here. In addition, a reported membership is never used to count Raft
+ * votes: candidates and leaders use the membership in their own log (decision 0056).
  */
 public final class MissedGroup {
     private final Supplier<HelloFacts> self;
@@ -35,7 +36,7 @@ public final class MissedGroup {
     private final Consumer<GroupConfiguration> found;
     private final Map<MemberId, GroupConfiguration> named = new HashMap<>();
 
-    /** @param found gets the membership to use, again each time that a member names it; must not block */
+    /** @param found receives the membership to use, each time a member reports it; must not block */
     public MissedGroup(Supplier<HelloFacts> self, PeerEvidence evidence, Consumer<GroupConfiguration> found) {
         this.self = self;
         this.evidence = evidence;

@@ -20,7 +20,7 @@ public final class OwnFacts implements Supplier<HelloFacts> {
 
     /**
      * @param run the record of this start
-     * @param begun what was durable when this start began
+     * @param begun the durable state of the disk when this start began
      */
     public OwnFacts(Identity identity, RunRecord run, PeersStore peers, DurableState begun) {
         this.identity = identity;
@@ -30,7 +30,7 @@ public final class OwnFacts implements Supplier<HelloFacts> {
         this.now = begun;
     }
 
-    /** Updates what is durable now. */
+    /** Updates the current durable state. */
     public void forced(DurableState more) {
         now = more;
     }

@@ -15,18 +15,18 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Records what is durable on the disks of other members, to detect later that one of them lost data. A new start of a
- * member is durable here before it is accepted, so that one of two copies of a member is always refused, even if this
- * member crashes. The recorded ends of logs become durable every second.
+ * Records what is durable on the disks of other members, to detect later that one of them lost data. A new start of
+ * another member is recorded durably before it is accepted. If two copies of that member are started, one is therefore
+ * always refused, even if this member crashes. The recorded log positions are fsynced every second.
  */
 public final class PeerEvidence {
     /**
-     * An acknowledgement or a vote is recorded only if its member was heard within this time, because it must belong to
-     * a known start. Members greet every second.
+     * An acknowledgement or a Raft vote is recorded only if the sender was heard from within this time, because it must
+     * be attributable to a known start. Members greet every second.
      */
     private static final Duration KNOWN_FOR = Duration.ofMillis(1500);
 
-    /** A member that last answered within this time is there. */
+    /** A member that answered within this time is considered reachable. */
     private static final Duration ANSWERS = Duration.ofSeconds(3);
 
     /** Longer than a member needs to connect again after any restart. */
@@ -36,7 +36,8 @@ public final class PeerEvidence {
     private final LongSupplier nanoTime;
     private final Map<MemberId, KnownStart> heard = new ConcurrentHashMap<>();
     /**
-     * Collected here, since the applying thread adds to it for each entry, and {@link PeersStore} copies all records.
+     * Buffers evidence, because the applying thread adds to it for every entry, and each update of {@link PeersStore}
+     * copies all records.
      */
     private final Map<MemberId, Evidence> told = new ConcurrentHashMap<>();
 
@@ -45,18 +46,18 @@ public final class PeerEvidence {
     private volatile Runnable acknowledgements = () -> {};
 
     /**
-     * The last known start of a member, and a time at which that start certainly ran: when its greeting arrived, or
-     * when the greeting that it answered was sent.
+     * The last known start of a member, and a time at which that start was definitely running: when its greeting
+     * arrived, or when the greeting that it answered was sent.
      */
     private record KnownStart(String startId, long at) {}
 
     /**
-     * When a member last answered this start, and when its own greeting last arrived; if none did, when it first
-     * answered.
+     * The time at which a member last answered this process, and the time at which that member's own greeting last
+     * arrived. Until a greeting arrives, {@code called} is the time of the first answer.
      */
     private record ContactTimes(long answered, long called) {}
 
-    /** The newest vote and acknowledgement of a start. */
+    /** The latest Raft vote and acknowledgement from one start of a member. */
     private record Evidence(String startId, long term, Optional<LogPosition> entry) {
         Evidence mergedWith(Evidence later) {
             if (!startId.equals(later.startId)) {
@@ -75,7 +76,7 @@ public final class PeerEvidence {
 
     /**
      * Records a start that was accepted. Does nothing if this member is not formed itself, because such records could
-     * only block other members wrongly. It is recorded permanently that a member was in the membership, so this is
+     * only block other members wrongly. The fact that a member was in the membership is recorded permanently, so it is
      * taken only from a committed entry.
      *
      * @param arrived the time from {@link #now} at which the greeting arrived
@@ -98,7 +99,10 @@ public final class PeerEvidence {
         heard.put(by.member(), new KnownStart(by.startId(), arrived));
     }
 
-    /** True if the present start of this member was accepted here. Always false while this member is not formed. */
+    /**
+     * True if this member has accepted the current start of the given member. Always false while this member is not
+     * formed.
+     */
     boolean accepts(MemberId member) {
         return heard.containsKey(member);
     }
@@ -109,8 +113,8 @@ public final class PeerEvidence {
     }
 
     /**
-     * Called when a start greets, before it is judged. If it is a new start, later Raft messages may come from it, so
-     * they are no longer recorded for the previous start.
+     * Called when a greeting arrives, before it is evaluated. If the greeting is from a new start, later Raft messages
+     * may come from that start, so they are no longer attributed to the previous start.
      */
     void greeted(HelloFacts by) {
         heard.computeIfPresent(by.member(), (member, last) -> last.startId().equals(by.startId()) ? last : null);
@@ -136,8 +140,8 @@ public final class PeerEvidence {
     }
 
     /**
-     * The members that answer this one but have not reached it themselves for a while: its peer port is blocked, or
-     * they have another address for it. Members greet every second.
+     * The members that answer this member's greetings but whose own greetings have not arrived for a while. Members
+     * greet every second, so either this member's peer port is blocked or they use a different address for it.
      */
     public Set<MemberId> membersUnableToCall() {
         long now = now();
@@ -152,7 +156,10 @@ public final class PeerEvidence {
         told(member, 0, Optional.of(entry));
     }
 
-    /** Records that a member voted for this one in a term: its vote file can never have an older term again. */
+    /**
+     * Records that another member granted this member its Raft vote. That member's vote file must never show an older
+     * term again.
+     */
     public void voted(MemberId member, long term) {
         told(member, term, Optional.empty());
     }

@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 
-/** Opens a TCP connection to a host name, at the first of its addresses that accepts one. */
+/** Opens a TCP connection to a host name, using the first address that accepts the connection. */
 public final class HostConnection {
     private HostConnection() {}
 
@@ -16,7 +16,7 @@ public final class HostConnection {
      *
      * @param limit the timeout for each address
      * @throws UnknownHostException if the name has no address
-     * @throws IOException the failure of the last address, with those of the other addresses as suppressed
+     * @throws IOException the failure of the last address, with the failures of the other addresses as suppressed
      *     exceptions
      */
     public static Socket open(String host, int port, Duration limit) throws IOException {

@@ -16,11 +16,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Resolves host names, with a new look-up for each request. If a look-up fails or takes too long, the last known
- * addresses are returned. A slow look-up does not delay those of other names. Thread-safe.
+ * Resolves host names, with a new lookup for each request. If a lookup fails or takes too long, the last known
+ * addresses are returned. A slow lookup does not delay lookups of other names. Thread-safe.
  *
- * <p>Look-ups go through Java to the operating system, because only it knows everything that an operator may have
- * configured (hosts file, search domains, name services other than DNS).
+ * <p>Lookups go through Java to the operating system, because only the operating system knows everything that an
+ * operator may have configured (hosts file, search domains, name services other than DNS).
  */
 public final class HostNames {
     private static final Logger LOG = LoggerFactory.getLogger(HostNames.class);
@@ -49,7 +49,7 @@ public final class HostNames {
     private final Set<String> failing = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param patience how long to wait for a look-up before the last known addresses of the name are used, if there are
+     * @param patience how long to wait for a lookup before the last known addresses of the name are used, if there are
      *     any
      */
     public HostNames(Resolver source, Duration patience) {
@@ -57,17 +57,17 @@ public final class HostNames {
         this.patience = patience;
     }
 
-    /** Names as the operating system resolves them; see {@link JavaNameCache}. */
+    /** Resolves names through the operating system; see {@link JavaNameCache}. */
     public static HostNames ofTheSystem() {
         return new HostNames(InetAddress::getAllByName, PATIENCE);
     }
 
     /**
-     * Starts a look-up, or joins one of the same name that is already running.
+     * Starts a lookup, or joins a running lookup of the same name.
      *
      * @param host a name, or an address as text
-     * @param blocking runs the look-up, which may block
-     * @return at least one address; {@link UnknownHostException} if the name never had any
+     * @param blocking runs the lookup, which may block
+     * @return at least one address; {@link UnknownHostException} if the name has never resolved
      */
     public CompletableFuture<List<InetAddress>> addresses(String host, Executor blocking) {
         List<InetAddress> known = last.get(host);

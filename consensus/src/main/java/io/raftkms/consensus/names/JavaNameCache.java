@@ -10,8 +10,8 @@ public final class JavaNameCache {
     private JavaNameCache() {}
 
     /**
-     * Disables the cache for the whole process. Call it before the first look-up, because Java reads these settings
-     * only once.
+     * Disables the cache for the whole process. Call it before the first lookup, because Java reads these settings only
+     * once.
      */
     public static void disable() {
         Security.setProperty("networkaddress.cache.ttl", "0");

@@ -27,8 +27,9 @@ public record SocketAddressText(String host, int port) {
     }
 
     /**
-     * Whether a host looks like an IP address and is none. It would be looked up as a name, and never be found. Of the
-     * short forms, only those of loopback are accepted, as 127.1: in others a part was forgotten.
+     * Whether a host looks like an IP address but is not valid. Such a host would be looked up as a name and never
+     * found. Short forms are accepted only for loopback, as in 127.1; any other short form is assumed to be missing a
+     * part.
      */
     public static boolean isMistyped(String host) {
         if (host.indexOf(':') >= 0) {
@@ -39,14 +40,16 @@ public record SocketAddressText(String host, int port) {
                 && !IPAddress.isValidIPv4(host);
     }
 
-    /** Whether two listeners on one machine would conflict; false if that cannot be decided by the text alone. */
+    /**
+     * Whether two listening sockets on one machine would conflict; false if that cannot be decided by the text alone.
+     */
     public boolean overlaps(SocketAddressText other) {
         boolean sameFamily = host.indexOf(':') >= 0 == other.host.indexOf(':') >= 0;
         return port == other.port
                 && (host.equals(other.host) || (sameFamily && (isEveryAddress(host) || isEveryAddress(other.host))));
     }
 
-    /** Whether a host stands for all addresses of a machine: one can listen there, but not be reached there. */
+    /** Whether a host is the wildcard address. A server can listen on it, but cannot be reached at it. */
     public static boolean isEveryAddress(String host) {
         return host.equals("0.0.0.0") || host.equals("::");
     }

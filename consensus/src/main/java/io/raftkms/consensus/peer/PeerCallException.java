@@ -2,7 +2,7 @@ package io.raftkms.consensus.peer;
 
 import java.util.OptionalLong;
 
-/** A call to another member got no reply: the requested action may or may not have happened. */
+/** Thrown if a call to another member got no reply. The requested action may or may not have happened. */
 public final class PeerCallException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -19,7 +19,7 @@ public final class PeerCallException extends Exception {
     }
 
     /**
-     * If the other member refused the call because this one is not in the committed membership, the index of that
+     * If the other member refused the call because this member is not in the committed membership, the index of that
      * configuration entry; empty on any other failure.
      */
     public OptionalLong groupWithout() {

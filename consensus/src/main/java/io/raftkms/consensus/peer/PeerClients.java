@@ -49,7 +49,7 @@ public final class PeerClients implements AutoCloseable {
     private static final Duration HANDSHAKE_AGAIN = Duration.ofSeconds(10);
 
     private final Map<MemberId, PeerChannel> channels = new ConcurrentHashMap<>();
-    /** For each channel, the member with the address that it leads to. */
+    /** The member and address that each channel connects to. */
     private final Map<MemberId, MemberSettings.Member> members = new ConcurrentHashMap<>();
 
     private final Set<MemberId> guests = new HashSet<>();
@@ -65,7 +65,7 @@ public final class PeerClients implements AutoCloseable {
      *
      * @param executor completes the futures of replies
      * @param timer schedules reconnection attempts
-     * @param silence no call is sent during one
+     * @param silence no call is sent during a silence
      */
     public PeerClients(
             MemberSettings settings, MemberTls tls, Executor executor, ScheduledExecutorService timer, Silence silence)
@@ -163,11 +163,12 @@ public final class PeerClients implements AutoCloseable {
 
     /**
      * Replaces the connections to all other members after this member's certificate was renewed. A connection keeps the
-     * certificate with which it was opened, and once that one is revoked, the other member refuses every call on it.
-     * Does not block.
+     * certificate with which it was opened, and once that certificate is revoked, the other member refuses every call
+     * on it. Does not block.
      *
-     * <p>Before it replaces a connection, it tries a handshake. A member that does not accept the new certificate yet,
-     * for example because it does not know the new CA, is called over the old connection until it does.
+     * <p>Each connection is replaced only after a test handshake succeeds. A member that does not accept the new
+     * certificate yet, for example because it does not know the new CA, is called over the old connection until it
+     * does.
      *
      * @param raft replaces Raft's connections to a member
      */
@@ -267,7 +268,7 @@ public final class PeerClients implements AutoCloseable {
     /**
      * The connection to another member's peer port. It stays open even if it is not used, so that no signing request
      * waits for a handshake. gRPC by itself would wait a second before it reconnects, then longer each time, up to two
-     * minutes; this class uses {@link ReconnectPace} instead: decision 0060.
+     * minutes; this class uses {@link ReconnectPace} instead (decision 0060).
      */
     public static final class PeerChannel implements AutoCloseable {
         private static final Logger LOG = LoggerFactory.getLogger(PeerChannel.class);
@@ -276,7 +277,7 @@ public final class PeerClients implements AutoCloseable {
 
         /**
          * The minimum that gRPC allows. Where the system supports it, gRPC also sets
-         * {@link #KEEP_ALIVE_TIMEOUT_SECONDS} as TCP user timeout.
+         * {@link #KEEP_ALIVE_TIMEOUT_SECONDS} as the TCP user timeout.
          */
         private static final long KEEP_ALIVE_SECONDS = 10;
 
@@ -288,7 +289,7 @@ public final class PeerClients implements AutoCloseable {
         private final ScheduledExecutorService timer;
         private final ReconnectPace pace = new ReconnectPace();
 
-        /** @param whom names the other end in failures */
+        /** @param whom the name of the remote end, for error messages */
         PeerChannel(String whom, HostPort port, SslContext tls, Executor executor, ScheduledExecutorService timer) {
             this.whom = whom;
             this.timer = timer;
@@ -307,7 +308,7 @@ public final class PeerClients implements AutoCloseable {
             keepConnected();
         }
 
-        /** Makes a unary call. Cancelling the future also cancels the call on the other side. */
+        /** Makes a unary call. Canceling the future also cancels the call on the other side. */
         CompletableFuture<byte[]> call(MethodDescriptor<byte[], byte[]> method, byte[] request, Duration deadline) {
             CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS);
             ClientCall<byte[], byte[]> call = channel.newCall(method, options);
@@ -336,7 +337,7 @@ public final class PeerClients implements AutoCloseable {
 
         /**
          * Tries to connect again, then checks the state. The check is necessary because a failed channel stays in the
-         * failure state while it reconnects, so gRPC does not notify anybody of another failed attempt.
+         * failure state while it reconnects, so gRPC does not report further failed attempts.
          */
         private void reconnect() {
             channel.resetConnectBackoff();
@@ -344,7 +345,8 @@ public final class PeerClients implements AutoCloseable {
         }
 
         /**
-         * Opens a new connection for further calls. Calls in progress end on the old one, which is closed after them.
+         * Opens a new connection for further calls. Calls in progress finish on the old connection, which is then
+         * closed.
          */
         void renew() {
             channel.enterIdle();
@@ -393,8 +395,8 @@ public final class PeerClients implements AutoCloseable {
     }
 
     /**
-     * How long to wait before a failed connection is tried again. Leaders change within a quarter of a second and a
-     * process restarts within seconds, so the first attempts follow quickly. A member that stays away is tried less
+     * How long to wait before a failed connection is retried. Leaders change within a quarter of a second and a process
+     * restarts within seconds, so the first attempts follow quickly. A member that stays unreachable is retried less
      * often. Not thread-safe.
      */
     static final class ReconnectPace {

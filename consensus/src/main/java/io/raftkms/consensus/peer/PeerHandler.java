@@ -15,29 +15,29 @@ public interface PeerHandler {
     CompletableFuture<byte[]> status(MemberId caller, byte[] request, Duration deadline);
 
     /**
-     * Whether a relay with a self-signed certificate may connect. Called in the handshake; must return at once. The
-     * handler has to check again for each call, because an admission can end while the connection is open.
+     * Whether a relay with a self-signed certificate may connect. Called during the handshake; must return immediately.
+     * The handler has to check again for each call, because an admission can be revoked while the connection is open.
      */
     default boolean admitsRelay(RelayIdentity relay) {
         return false;
     }
 
-    /** Handles a relay's request for a signature. The future is cancelled when the relay stops waiting. */
+    /** Handles a relay's request for a signature. The future is canceled when the relay stops waiting. */
     default CompletableFuture<byte[]> signForRelay(RelayCaller relay, byte[] request, Duration deadline) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this member does not serve relays"));
     }
 
-    /** Takes a relay's report, and answers with what the relay has to know about the cluster. */
+    /** Receives a relay's report and replies with the cluster information that the relay needs. */
     default CompletableFuture<byte[]> statusForRelay(RelayCaller relay, byte[] request, Duration deadline) {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this member does not serve relays"));
     }
 
     /**
-     * Called when the certificate at the other end of a connection is rejected: it belongs to another cluster or an
-     * unexpected member, or it is out of date. Called for every such handshake, from any thread; must return at
-     * once.
+     * Called when the certificate at the other end of a connection is rejected: it belongs to a different cluster or an
+     * unexpected member, or it is outside its validity period. Called for every such handshake, from any thread; must
+     * return immediately.
      *
-     * @param fault {@link MessageCode#IDENTITY_MISMATCH} or one of the {@code TLS_CERTIFICATE_} faults
+     * @param fault {@link MessageCode#IDENTITY_MISMATCH} or one of the {@code TLS_} faults
      */
     default void refused(MessageCode fault, String detail) {}
 }

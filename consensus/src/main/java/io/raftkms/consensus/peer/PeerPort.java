@@ -30,9 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers the other members' {@code Sign}, status and hello calls, and those of relays. It is a separate server that
- * starts before Raft's and stops after it, so a member can still answer while it starts or stops. A call needs a
- * deadline. When the deadline passes or the caller cancels, the handler's future is cancelled and its result dropped.
+ * Answers {@code Sign}, status and hello calls from other members, and calls from relays. It is a separate server that
+ * starts before the Raft server and stops after it, so a member can still answer while it starts or stops. Every call
+ * must have a deadline. When the deadline passes or the caller cancels, the handler's future is canceled and its result
+ * dropped.
  */
 public final class PeerPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeerPort.class);

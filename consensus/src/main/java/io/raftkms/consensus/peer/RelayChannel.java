@@ -14,18 +14,18 @@ import javax.net.ssl.SSLException;
 
 /**
  * A relay's connection to the peer port of one member. It stays open, and reconnects by itself. Calls fail with
- * {@link PeerCallException}; cancelling a future cancels its call.
+ * {@link PeerCallException}; canceling a future cancels its call.
  */
 public interface RelayChannel extends AutoCloseable {
     CompletableFuture<byte[]> sign(byte[] request, Duration deadline);
 
     CompletableFuture<byte[]> status(byte[] request, Duration deadline);
 
-    /** Does not block. */
+    /** Closes the channel without blocking. */
     @Override
     void close();
 
-    /** Why a call failed, without the member's address. The words do not change with each attempt. */
+    /** Describes why a call failed, without the member's address. The text stays the same across attempts. */
     static String whyFailed(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -39,7 +39,7 @@ public interface RelayChannel extends AutoCloseable {
     }
 
     /**
-     * Begins to connect.
+     * Starts connecting.
      *
      * @param executor completes the futures of replies
      * @param timer schedules reconnection attempts

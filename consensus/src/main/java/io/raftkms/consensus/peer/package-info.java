@@ -1,5 +1,5 @@
 /**
- * The peer port: calls between members, and from relays, that are not Raft. It carries bytes and names the caller by
- * its certificate; the modules above give the bytes their meaning.
+ * The peer port, which carries all calls between members other than Raft's, and calls from relays. It transports opaque
+ * bytes and identifies the caller by its certificate. Higher-level modules interpret the bytes.
  */
 package io.raftkms.consensus.peer;

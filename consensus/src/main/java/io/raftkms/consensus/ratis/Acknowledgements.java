@@ -11,10 +11,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Records how much of this leader's log each follower has acknowledged. It does so whenever an entry is applied,
- * before the signature for that entry is released, because Ratis forgets the acknowledgements when the member stops
- * leading. The member that released a signature therefore knows, for as long as it runs, which followers hold the
- * entry; only followers that sent a greeting within the last 1.5 s are recorded: decision 0036.
+ * Records how much of this leader's log each follower has acknowledged. It does so whenever an entry is applied, before
+ * the signature for that entry is released, because Ratis forgets the acknowledgements when the member stops leading.
+ * The member that released a signature therefore knows, for as long as it runs, which followers hold the entry. Only
+ * followers that sent a greeting within the last 1.5 s are recorded (decision 0036).
  */
 public final class Acknowledgements {
     private final RaftServer.Division division;
@@ -30,17 +30,16 @@ public final class Acknowledgements {
     }
 
     /**
-     * Records the current acknowledgements. Thread-safe. A leader never truncates its own log, so its entry at an
-     * index is the one that was acknowledged. Only committed entries are recorded: the next leader may truncate the
-     * others on a follower, whose shorter log is then correct.
+     * Records the current acknowledgements. Thread-safe. A leader never truncates its own log, so its entry at an index
+     * is the one that was acknowledged. Only committed entries are recorded: the next leader may truncate uncommitted
+     * entries on a follower, and that follower's shorter log is then legitimate.
      */
     public void record() {
         long term = division.getInfo().getCurrentTerm();
         try {
             takeIn(term);
         } catch (RuntimeException e) {
-            // Ratis asserts that a leader's term is the current one, which also fails for a leader that is just
-            // being
+            // Ratis asserts that a leader's term is the current term. That assertion also fails while a leader is being
             // deposed.
             if (leadsIn(term)) {
                 throw e;

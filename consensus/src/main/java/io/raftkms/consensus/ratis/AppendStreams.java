@@ -18,11 +18,11 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Two calls to a follower: the first for entries, the second for heartbeats, so that no heartbeat waits behind entries.
- * The listener is called on the thread that reads from the network, so it must not block.
+ * Two streaming calls to a follower: the first for entries, the second for heartbeats, so that no heartbeat waits
+ * behind entries. The listener is called on the thread that reads from the network, so it must not block.
  */
 final class AppendStreams {
-    /** For calls whose answers are handled without blocking. */
+    /** Options for calls whose answers are handled without blocking. */
     static final CallOptions ON_THE_READING_THREAD = CallOptions.DEFAULT.withExecutor(Runnable::run);
 
     private final List<ManagedChannel> channels;
@@ -30,7 +30,7 @@ final class AppendStreams {
     private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> heartbeats;
     private boolean over;
 
-    /** Is notified of events on the calls. */
+    /** Receives events from both calls. */
     interface Listener {
         void answered(AppendEntriesReplyProto reply);
 
@@ -53,8 +53,8 @@ final class AppendStreams {
     }
 
     /**
-     * Opens the calls. Must be called once, before anything is sent. May notify the listener before it returns, even of
-     * the end of a call.
+     * Opens the calls. Must be called once, before anything is sent. May notify the listener before it returns, even
+     * that a call has ended.
      */
     synchronized void begin(Listener listener) {
         begin(entries, listener);

@@ -7,14 +7,17 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
-/** The ledger together with the index up to which the log is applied to it. */
+/** A ledger state and the index of the last log entry that was applied to it. */
 record AppliedLedger(LedgerState state, long index) {
-    /** A member that is further behind is catching up, and should not do that work twice. */
+    /**
+     * The maximum number of entries to look ahead. A member that is further behind is catching up, and should not apply
+     * those entries twice.
+     */
     private static final int MOST_UNAPPLIED = 256;
 
     /**
-     * What the ledger becomes if the entries after the index are committed. Changes nothing. An entry that cannot be
-     * read is left to the applying thread, which ends the process.
+     * Returns the state that the ledger will have if the entries after the index are committed. Has no side effects. An
+     * entry that cannot be read is left to the applying thread, which terminates the process.
      */
     LedgerState withRestOf(RaftLog log) {
         LedgerState expected = state;

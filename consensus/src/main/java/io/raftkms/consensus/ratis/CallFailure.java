@@ -3,16 +3,16 @@ package io.raftkms.consensus.ratis;
 import io.raftkms.consensus.PlainCause;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
-/** Words the failure of a call to another member for operators, without gRPC's own text. See {@link PlainCause}. */
+/** Describes the failure of a call to another member for operators, without gRPC's own text. See {@link PlainCause}. */
 public final class CallFailure {
     private CallFailure() {}
 
-    /** @param failure may have gRPC's failure among its causes */
+    /** @param failure an exception whose cause chain may contain the gRPC failure */
     public static String of(Throwable failure) {
         return of(Status.fromThrowable(failure));
     }
 
-    /** Only the refusals of raftkms' own servers have a description that is worth showing. */
+    /** Shows the status description only for refusals by a raftkms server; other descriptions do not help operators. */
     public static String of(Status status) {
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return PlainCause.NO_ANSWER;

@@ -28,7 +28,7 @@ public final class CallerInterceptor implements ServerInterceptor {
     /** The member named in the certificate of the current call. */
     public static final Context.Key<MemberId> CALLER = Context.key("raftkms-caller");
 
-    /** The relay that makes the current call of a relay's method. */
+    /** The calling relay, if the current call is to one of the relay methods. */
     public static final Context.Key<RelayCaller> RELAY = Context.key("raftkms-relay");
 
     /** The certificate with which the connection of the current call was opened. */
@@ -53,8 +53,8 @@ public final class CallerInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<X509Certificate> certificate = certificateOf(call);
-        // The peer port accepts self-signed certificates of relays. Whatever such a certificate says, it is no
-        // member's.
+        // The peer port accepts self-signed certificates from relays. Such a certificate never identifies a member,
+        // regardless of its subject.
         Optional<MemberId> caller = certificate
                 .filter(one -> !RelayIdentity.isSelfSigned(one))
                 .flatMap(one -> CertificateSubject.of(one).member());
@@ -97,9 +97,9 @@ public final class CallerInterceptor implements ServerInterceptor {
     }
 
     /**
-     * If another member refused a call because this one is not in its membership, returns the index of that
-     * configuration entry; otherwise empty. If the entry is newer than the ones this member knows, this member was
-     * removed.
+     * If another member refused a call because this member is not in its membership, returns the index of that
+     * configuration entry; otherwise empty. If the entry is newer than any configuration entry that this member knows,
+     * this member was removed.
      */
     public static OptionalLong groupWithout(Throwable failure) {
         Status status = Status.fromThrowable(failure);

@@ -14,11 +14,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells a follower of a commit inside a call that the leader makes anyway, which saves a heartbeat and its reply. The
- * follower hands the notice to its own Ratis as that heartbeat.
+ * Piggybacks a commit notice on a call that the leader makes to a follower anyway, which saves a heartbeat and its
+ * reply. The follower passes the notice to its own Ratis server in the form of a heartbeat.
  *
- * <p>A notice does not pass the {@link RaftGate}, so it can do less than a heartbeat: it changes neither term nor
- * leader, and it always names its entry, which Ratis compares with the log.
+ * <p>A notice bypasses the {@link RaftGate}, so it is more restricted than a real heartbeat. It cannot change the term
+ * or the leader, and it always identifies the committed entry, which Ratis checks against the log.
  */
 public final class CommitNotices {
     private static final Logger LOG = LoggerFactory.getLogger(CommitNotices.class);
@@ -29,7 +29,7 @@ public final class CommitNotices {
         this.division = division;
     }
 
-    /** The term of this leader, if it has committed the entry at this index and the entry is of that term. */
+    /** The term of this leader, if it has committed the entry at this index and the entry belongs to that term. */
     public OptionalLong termOfCommit(long index) {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
@@ -40,7 +40,9 @@ public final class CommitNotices {
         return entry != null && entry.getTerm() == term ? OptionalLong.of(term) : OptionalLong.empty();
     }
 
-    /** Does nothing unless this member follows the sender in that term, and does not know of the commit yet. */
+    /**
+     * Delivers a notice only if this member follows the sender in the given term and does not know of the commit yet.
+     */
     public void deliver(RaftPeerId sender, long term, long index) {
         DivisionInfo info = division.getInfo();
         if (info.getCurrentTerm() != term

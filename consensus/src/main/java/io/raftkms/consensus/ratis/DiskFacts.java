@@ -5,19 +5,19 @@ import io.raftkms.consensus.hello.HelloMessages.DurableState;
 import io.raftkms.consensus.storage.LogPosition;
 
 /**
- * Records what is durable on this member's disk, to report it to the others, and what is durable on theirs, to
- * detect later that they lost data.
+ * Tracks the durable state of the members' disks. This member's state is reported to the others. The other members'
+ * state is recorded so that data loss can be detected later.
  */
 public interface DiskFacts {
     /** Reports what is now durable on this member's disk. */
     void forced(DurableState now);
 
-    /** Records on the leader that a member acknowledged this entry. Returns at once. */
+    /** Records on the leader that a member acknowledged this entry. Returns immediately. */
     void acknowledged(MemberId by, LogPosition entry);
 
-    /** Records that another member voted for this one in a term. Returns at once. */
+    /** Records that another member granted this member its Raft vote in a term. Returns immediately. */
     void voted(MemberId by, long term);
 
-    /** Makes everything durable that was learnt since the last call. */
+    /** Fsyncs everything that was recorded since the last call. */
     void saveRecords();
 }

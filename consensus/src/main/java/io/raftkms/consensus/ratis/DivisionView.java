@@ -30,7 +30,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Converts Ratis' view of the cluster to our types. Reads only fields that Ratis allows to be read without its locks.
+ * Converts Ratis's view of the cluster to our types. Reads only fields that Ratis allows to be read without its locks.
  */
 public final class DivisionView {
     private final RaftServer.Division division;
@@ -40,9 +40,9 @@ public final class DivisionView {
     private volatile Members members = new Members(null, List.of());
 
     /**
-     * @param configured the members that this start began with. The log keeps the address with which a member was
-     *     added, so another one here is newer
-     * @param caughtUp true once this member has applied again everything that it had applied before its start
+     * @param configured the members that were configured at startup. The log keeps the address with which a member was
+     *     added, so a configured address that differs is the newer address
+     * @param caughtUp true once this member has replayed every entry that it had applied before it restarted
      */
     public DivisionView(
             RaftServer.Division division, List<MemberSettings.Member> configured, BooleanSupplier caughtUp) {
@@ -93,8 +93,8 @@ public final class DivisionView {
 
     /**
      * The role of a member in the newest membership of this member's log, committed or not. During a change, a voter of
-     * the old or the new membership counts as voter. The answer is UNKNOWN if this member has no vote in that
-     * membership itself. If the other member is missing from a membership that is not yet committed, the answer is
+     * the old or the new membership counts as a voter. The answer is UNKNOWN if this member is not itself a voter in
+     * that membership. If the other member is missing from a membership that is not yet committed, the answer is
      * UNKNOWN too.
      */
     private MembershipRole place(MemberId member) {
@@ -115,8 +115,8 @@ public final class DivisionView {
     }
 
     /**
-     * The role of a member, and whether the membership that says so is committed. Reads the committed state first,
-     * because the membership may change in between.
+     * The role of a member, and whether the membership that assigns the role is committed. Reads the committed state
+     * first, because the membership may change in between.
      */
     public MembershipRole.Found found(MemberId member) {
         GroupConfiguration before = group();
@@ -160,7 +160,8 @@ public final class DivisionView {
     }
 
     /**
-     * The members that were given another address since they were added, as {@code c: kms-c:26670, before kms-x:26670}.
+     * Lists the members whose address has changed since they were added, for example
+     * {@code c: kms-c:26670, previously kms-x:26670}.
      */
     public List<String> changedAddresses() {
         return division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
@@ -175,7 +176,7 @@ public final class DivisionView {
         return HostPort.of(now.host(), now.raftPort());
     }
 
-    /** How the log names a member; for one that is not in it, as it was configured. */
+    /** Returns the member as recorded in the log, or as configured if the log does not contain it. */
     public RaftPeer peer(MemberSettings.Member member) {
         RaftPeer logged = division.getRaftConf()
                 .getPeer(GroupLayout.peerId(member.id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);
@@ -230,8 +231,8 @@ public final class DivisionView {
     }
 
     /**
-     * True on a leader if a majority of the voters has entries, without counting this member, that its own disk has not
-     * forced yet: only this disk holds up the commit.
+     * True on the leader if only its own disk is delaying a commit: followers that form a majority of the voters hold
+     * entries that the leader has not fsynced yet.
      */
     public boolean othersAreAhead() {
         long forced = division.getRaftLog().getFlushIndex();
@@ -249,7 +250,8 @@ public final class DivisionView {
     }
 
     /**
-     * The time since each member was last heard: on the leader for every follower, on a follower only for the leader.
+     * The time since each member was last heard from: on the leader for every follower, on a follower only for the
+     * leader.
      */
     public Map<MemberId, Duration> lastHeard() {
         Map<MemberId, Duration> heard = new HashMap<>();
@@ -275,7 +277,10 @@ public final class DivisionView {
         return configured == RaftPeerRole.LISTENER ? RaftRole.LISTENER : RaftRole.FOLLOWER;
     }
 
-    /** The leader that a follower knows. A leader that has just stepped down still has itself there. */
+    /**
+     * The leader as known to a follower. Excludes this member, because Ratis still reports it as the leader right after
+     * it steps down.
+     */
     private Optional<MemberId> leader(DivisionInfo info) {
         return Optional.ofNullable(info.getLeaderId())
                 .map(GroupLayout::memberId)

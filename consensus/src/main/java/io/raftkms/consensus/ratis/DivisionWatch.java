@@ -12,23 +12,28 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Checks that Raft still works on this member and ends the process if it does not. After an error Ratis closes the Raft
- * group but leaves the process running. It does not report a log writer that died of an error. An election that fails,
- * for example because the vote could not be written, leaves a candidate that never does anything again. And a listener
- * may have started in the wrong role. In all these cases the member would keep answering that it cannot sign.
+ * Checks that Raft still works on this member and terminates the process if it does not. After an error Ratis closes
+ * the Raft group but leaves the process running. It does not report a log writer that died of an error. An election
+ * that fails, for example because the Raft vote could not be written, leaves a candidate that never does anything
+ * again. Finally, a listener may have started in the wrong role. In all these cases the member would keep answering
+ * that it cannot sign.
  */
 public final class DivisionWatch implements Runnable {
-    /** Much longer than the slowest disk with which signing is still possible would need. */
+    /**
+     * The time limit for an fsync of the log. It is far longer than any disk that is fast enough for signing would
+     * need.
+     */
     private static final Duration WRITER_HANGS = Duration.ofSeconds(30);
 
     /**
-     * The same for a leader, while a majority of the voters has the entries without it. {@link StalledLeader} gives up
-     * much earlier, unless the other disks are slow too.
+     * The time limit for the leader's fsync when followers that form a majority already hold the entries.
+     * {@link StalledLeader} gives up much earlier, unless the other disks are slow too.
      */
     private static final Duration LEADER_HANGS = Duration.ofSeconds(8);
 
     /**
-     * A candidate has no election thread for an instant while it becomes one, and permanently if its election failed.
+     * How long a candidate may be without an election thread. The thread is missing briefly while a member becomes a
+     * candidate, and permanently if the election failed.
      */
     private static final Duration ELECTION_MISSING = Duration.ofSeconds(3);
 
@@ -46,8 +51,8 @@ public final class DivisionWatch implements Runnable {
     private boolean halted;
 
     /**
-     * @param othersAreAhead whether this member leads, and a majority of the voters without it has entries that it has
-     *     not forced itself
+     * @param othersAreAhead whether this member is the leader, and followers that form a majority hold entries that it
+     *     has not fsynced yet
      */
     public DivisionWatch(
             RaftServer server,
@@ -103,7 +108,8 @@ public final class DivisionWatch implements Runnable {
     private boolean electionIsMissing() {
         long now = nanoTime.getAsLong();
         boolean missing = division.getInfo().isCandidate() && !electionRuns.getAsBoolean();
-        // Counts from the first look that finds none: after the process has stood still, one look proves nothing.
+        // Measure from the first check that finds no election. If the process was suspended, a single check proves
+        // nothing.
         if (!missing || !electionWasMissing) {
             electionSince = now;
         }
@@ -112,9 +118,9 @@ public final class DivisionWatch implements Runnable {
     }
 
     /**
-     * True if this member runs as a follower although its log says that it is a listener. Ratis sets the role at start
-     * from the member's log. If a listener was stopped before it received the entry that added it, it starts as a
-     * follower without membership; it then neither follows the leader nor becomes a listener later.
+     * True if this member runs as a follower although its log says that it is a listener. Ratis sets the role at
+     * startup from the member's log. If a listener was stopped before it received the entry that added it, it starts as
+     * a follower without membership; it then neither follows the leader nor becomes a listener later.
      */
     private boolean listensAsFollower() {
         RaftConfiguration group = division.getRaftConf();

@@ -10,7 +10,7 @@ import org.apache.ratis.util.LifeCycle;
 /**
  * Runs every second. Publishes how much of the log is durable on this member's disk, so that the other members can
  * remember it. On the leader, also records acknowledgements, because some arrive after their entry was already applied.
- * Then makes everything learnt about other members durable.
+ * Then fsyncs the records of the other members.
  */
 public final class DurabilityWatch implements Runnable {
     private final RaftServer.Division division;
@@ -19,7 +19,7 @@ public final class DurabilityWatch implements Runnable {
     private final DiskFacts diskFacts;
     private Optional<LogPosition> end = Optional.empty();
 
-    /** @param votedTerm the term in the vote file, as far as it is durable */
+    /** @param votedTerm the durable term in the Raft vote file */
     public DurabilityWatch(
             RaftServer.Division division,
             Acknowledgements acknowledgements,
@@ -43,8 +43,8 @@ public final class DurabilityWatch implements Runnable {
     }
 
     /**
-     * The last entry that is both durable and committed. An entry that is durable but not committed may be truncated
-     * again; for an instant the log then shows another entry at its index that is not durable yet.
+     * The last entry that is both durable and committed. An entry that is durable but not committed may be truncated.
+     * The log then briefly shows a different entry at that index, which is not durable yet.
      */
     private Optional<LogPosition> ownEnd() {
         long forced = division.getRaftLog().getFlushIndex();

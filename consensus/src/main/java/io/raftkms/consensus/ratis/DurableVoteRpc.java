@@ -47,8 +47,8 @@ import org.apache.ratis.util.ProtoUtils;
 import org.apache.ratis.util.function.CheckedFunction;
 
 /**
- * Ratis' gRPC transport, extended so that no vote is sent before {@link VoteDirectoryFsync} has made it durable. This
- * applies to the answer to a candidate, and to a candidate's own request, which implies its vote for itself.
+ * Ratis's gRPC transport, extended so that no Raft vote is sent before {@link VoteDirectoryFsync} has made it durable.
+ * This applies to the answer to a candidate, and to a candidate's own request, which implies its vote for itself.
  *
  * <p>Ratis creates an instance from the class name in {@code raft.rpc.type}, so the constructor must be public. Use
  * {@link #install} instead.
@@ -75,7 +75,7 @@ public final class DurableVoteRpc implements RpcType {
         return new DurableVoteFactory(parameters, parameters.getNonNull(PARTS, ElectionParts.class));
     }
 
-    /** Builds Ratis' own gRPC services, wrapped in {@link DurableVoteServices}, and our log appenders. */
+    /** Builds Ratis's own gRPC services, wrapped in {@link DurableVoteServices}, and our log appenders. */
     static final class DurableVoteFactory extends GrpcFactory {
         private final ElectionParts parts;
 
@@ -124,8 +124,8 @@ public final class DurableVoteRpc implements RpcType {
     }
 
     /**
-     * Wraps Ratis' gRPC services. Requests votes only after this member's own vote is durable, reports who granted a
-     * vote, and retries a voter whose connection seems to have failed. Delegates everything else.
+     * Wraps Ratis's gRPC services. Requests Raft votes only after this member's own vote is durable, reports who
+     * granted a vote, and retries a voter whose connection seems to have failed. Delegates everything else.
      */
     public static final class DurableVoteServices implements GrpcServices {
         private final GrpcServices services;
@@ -148,12 +148,12 @@ public final class DurableVoteRpc implements RpcType {
         }
 
         /**
-         * Requests a vote. Fails if this member does not stand for election, or if its vote for itself is not durable
-         * in the vote file. A pre-vote promises nothing, so it does not need a durable vote.
+         * Requests a Raft vote. Fails if this member does not stand for election, or if its vote for itself is not
+         * durable in the vote file. A pre-vote promises nothing, so it does not need a durable vote.
          *
-         * <p>After a failed attempt to connect, gRPC fails all calls at once until it tries again, which may take up to
-         * two minutes. A voter that has come back in the meantime would not get the request. A voter that was
-         * unreachable in an earlier election is therefore asked once more over a new connection: decision 0060. Asking
+         * <p>After a failed attempt to connect, gRPC fails all calls immediately until it tries again, which may take
+         * up to two minutes. A voter that has come back in the meantime would not get the request. A voter that was
+         * unreachable in an earlier election is therefore asked once more over a new connection (decision 0060). Asking
          * a voter twice has the same effect as asking once.
          */
         @Override
@@ -285,13 +285,14 @@ public final class DurableVoteRpc implements RpcType {
     }
 
     /**
-     * Sends a vote only after it is durable in the vote file. Ratis writes the vote on the same thread that sends the
-     * answer, after it has waited for this member's own election to end, if there was one.
+     * Sends a Raft vote only after it is durable in the vote file. Ratis writes the vote on the same thread that sends
+     * the answer, after it has waited for this member's own election to end, if there was one.
      *
      * <table>
      *   <caption>Answers to a candidate</caption>
      *   <tr><td>answer to a pre-vote<td>sent: it promises nothing
-     *   <tr><td>refusal<td>sent after the fsync of the directory, whatever the file contains: it promises nothing
+     *   <tr><td>refusal<td>sent after the fsync of the directory, regardless of what the file contains: it promises
+     *       nothing
      *   <tr><td>vote<td>sent if the durable file contains a vote for that candidate in that term; otherwise the call
      *       fails
      * </table>
@@ -350,15 +351,15 @@ public final class DurableVoteRpc implements RpcType {
     /**
      * The parts that {@link DurableVoteRpc} uses.
      *
-     * @param force makes votes durable before they are sent
+     * @param force makes Raft votes durable before they are sent
      * @param stands whether this member may request votes
      * @param granted is notified of every vote that this member receives as a candidate, with its term, before the vote
-     *     counts. The vote is durable, because a voter answers only after that. Must return at once
+     *     counts. The vote is durable, because a voter answers only after its fsync. Must return immediately
      * @param away remembers which voters could not be reached
      * @param patience is notified of this member's votes for itself
-     * @param silence nothing is sent during one
+     * @param silence nothing is sent during a silence
      * @param stalled whether this member, as leader, must send nothing because its disk hangs
-     * @param appenders receives each appender that Ratis makes for a leader
+     * @param appenders receives each appender that Ratis creates for a leader
      */
     public record ElectionParts(
             VoteDirectoryFsync force,

@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the upper bound of the election timeout while Raft runs. The same value limits how long a candidate waits
- * for votes, and how long a leader stays leader without answers from a majority. Ratis 3.3 has no method to change
- * it, but reads the field each time. If a newer Ratis or Java does not allow writing the field, elections use the
+ * Changes the upper bound of the election timeout while Raft runs. The same value limits how long a candidate waits for
+ * Raft votes, and how long a leader stays leader without answers from a majority. Ratis 3.3 has no method to change it,
+ * but reads the field each time. If a newer Ratis or Java does not allow writing the field, elections use the
  * configured timeouts.
  */
 public final class ElectionTimeoutMax {

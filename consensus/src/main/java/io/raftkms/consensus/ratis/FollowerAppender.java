@@ -36,10 +36,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends one follower the entries that it lacks, or a snapshot if the log no longer has them, and heartbeats. Uses the
- * same protocol as Ratis' own appender, with fewer steps: decision 0105.
+ * Replicates the log to one follower. Sends heartbeats and missing entries, or a snapshot if those entries have been
+ * purged. Uses the same protocol as Ratis's own appender, with fewer steps (decision 0105).
  *
- * <p>The appender has a thread that sends, but a new entry usually leaves
+ * <p>The appender has its own sending thread, but a new entry is usually sent
  * {@link #sendAppended on the thread that appended it}. Answers arrive on network threads.
  *
  * <p>The list of unanswered requests and the follower's next index change together under this object's monitor. Locks
@@ -49,7 +49,10 @@ import org.slf4j.LoggerFactory;
 public final class FollowerAppender extends LogAppenderBase implements AppendStreams.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerAppender.class);
 
-    /** A round trip between continents and the fsync of a healthy disk take less. */
+    /**
+     * The time within which an acknowledgement counts as quick. It exceeds an intercontinental round trip plus an fsync
+     * on a healthy disk.
+     */
     private static final TimeDuration QUICK = TimeDuration.valueOf(500, TimeUnit.MILLISECONDS);
 
     private final PeerChannels channels;
@@ -66,7 +69,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private final Semaphore due = new Semaphore(0);
 
     /**
-     * Held while a request is built and sent, so that requests leave in order. Only the appender's thread waits for it.
+     * Held while a request is built and sent, so that requests are sent in order. Only the appender's thread waits for
+     * this lock.
      */
     private final ReentrantLock sending = new ReentrantLock();
 
@@ -81,7 +85,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     private volatile long quicklyWritten = RaftLog.INVALID_LOG_INDEX;
 
     private final AtomicLong commitToAnnounce = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
-    /** The highest commit index that was sent when the follower had the entries up to it on disk. */
+    /** The highest commit index that was sent at a time when the follower had all entries up to that index on disk. */
     private volatile long announcedCommit = RaftLog.INVALID_LOG_INDEX;
 
     /**
@@ -132,7 +136,10 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         }
     }
 
-    /** Once this thread has ended, Ratis lets the next leader change the log. No other thread may send from it then. */
+    /**
+     * Closes the streams under the send lock. Once the appender's thread has finished, Ratis lets the next leader
+     * change the log, so no other thread may still be sending entries from it.
+     */
     private void finish() {
         sending.lock();
         try {
@@ -143,17 +150,17 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     }
 
     /**
-     * The calling thread is about to append an entry. It must call {@link #sendAppended} afterwards, even if that
-     * fails.
+     * Announces that the calling thread is about to append an entry. It must call {@link #sendAppended} afterward, even
+     * if the append fails.
      */
     public void expectAppend() {
         appending = Thread.currentThread();
     }
 
     /**
-     * Sends the newest entry on the calling thread if the follower has all others, which saves a thread switch. That
-     * entry is in memory, so this waits for neither disk nor network. Everything else is left to the appender's thread.
-     * The caller must hold no lock of Ratis.
+     * Sends the newest entry on the calling thread if the follower has all earlier entries, which saves a thread
+     * switch. That entry is in memory, so this waits for neither disk nor network. Everything else is left to the
+     * appender's thread. The caller must not hold any Ratis lock.
      */
     public void sendAppended() {
         appending = null;
@@ -198,7 +205,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         try {
             transmit(open, request);
         } catch (RuntimeException e) {
-            // The request counts as sent, and only the end of its streams undoes that.
+            // The request is already recorded as sent, and only ending its streams undoes that.
             ended(open, Status.fromThrowable(e));
         }
         return true;
@@ -206,8 +213,8 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
 
     /**
      * True if there is something to send. There is no extra message for a new commit index unless
-     * {@link #announceCommit} asks for one: heartbeats carry it, and another message would only delay a signature with
-     * a whole key.
+     * {@link #announceCommit} asks for one. Heartbeats carry the commit index, and an extra message would only delay
+     * signing with a non-threshold key.
      */
     @Override
     public boolean shouldSendAppendEntries() {
@@ -217,12 +224,14 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
                 || owesCommit();
     }
 
-    /** Whether the follower has confirmed the log up to this index. */
+    /** Whether the follower has acknowledged the log up to this index. */
     public boolean followerHas(long index) {
         return getFollower().getMatchIndex() >= index;
     }
 
-    /** The highest entry that the follower has confirmed within {@link #QUICK}; -1 if there is none. Takes no lock. */
+    /**
+     * The highest entry that the follower has acknowledged within {@link #QUICK}; -1 if there is none. Takes no lock.
+     */
     public long quicklyWritten() {
         return quicklyWritten;
     }
@@ -234,8 +243,9 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
     }
 
     /**
-     * A follower commits only what it has on disk. And while entries are unanswered, Ratis' heartbeat names no previous
-     * entry, so the follower would ignore its commit index.
+     * Whether a commit announcement is pending and can be sent now. The follower must have the entry, because it
+     * commits only entries that are on its disk. There must also be no unanswered entries. Otherwise Ratis's heartbeat
+     * names no previous entry, and the follower would ignore its commit index.
      */
     private boolean owesCommit() {
         long index = commitToAnnounce.get();
@@ -346,7 +356,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
         AppendStreams open = streams;
         if (open == null) {
             open = new AppendStreams(channels.to(getFollower().getPeer()));
-            // Set the field before the calls begin, because they may end at once.
+            // Set the field before the calls begin, because they may end immediately.
             streams = open;
             open.begin(this);
         }
@@ -525,7 +535,7 @@ public final class FollowerAppender extends LogAppenderBase implements AppendStr
             }
         }
 
-        /** @param limit the most unanswered requests with entries at a time */
+        /** @param limit the maximum number of unanswered requests that carry entries */
         Unanswered(int limit) {
             this.limit = limit;
         }

@@ -14,13 +14,13 @@ public final class FsyncTimer implements Timekeeper {
     /**
      * Replaces the listener.
      *
-     * @param listener gets the duration of each fsync in nanoseconds; must return at once
+     * @param listener receives the duration of each fsync in nanoseconds; must return immediately
      */
     public void setListener(LongConsumer listener) {
         this.listener = listener;
     }
 
-    /** How long the present fsync has taken so far; zero if there is none. */
+    /** How long the current fsync has taken so far; zero if there is none. */
     public Duration underWay() {
         long began = beganAt;
         return began == NONE ? Duration.ZERO : Duration.ofNanos(Math.max(0, System.nanoTime() - began));

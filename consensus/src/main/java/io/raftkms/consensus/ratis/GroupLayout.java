@@ -83,7 +83,7 @@ public final class GroupLayout {
         return groupId(settings.clusterId());
     }
 
-    /** The directory in which Ratis keeps this cluster's log, votes and snapshots. */
+    /** The directory in which Ratis keeps this cluster's log, Raft votes and snapshots. */
     public Path directory() {
         return new DataDirectory(settings.dataDirectory()).raft().resolve(directoryName());
     }

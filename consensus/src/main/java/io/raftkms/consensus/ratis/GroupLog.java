@@ -23,7 +23,7 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The part of Ratis' state that is needed to check whether Ratis uses the newest membership in its log. */
+/** The part of Ratis's state that is needed to check whether Ratis uses the newest membership in its log. */
 public interface GroupLog {
     /** False once Raft shuts down; no other method may be called then. */
     boolean isOpen();
@@ -46,9 +46,9 @@ public interface GroupLog {
     OptionalLong groupTerm(long index);
 
     /**
-     * Makes Ratis use a membership again that is in its log but that it dropped. Delivers that configuration entry once
-     * more, in the name of the leader that has just sent a message. The delivered message does not raise the commit
-     * index, because it is unknown whether the leader has the entry.
+     * Restores a membership that is in the log but that Ratis has dropped from memory. Delivers that configuration
+     * entry once more, on behalf of the leader that has just sent a message. The delivered message does not raise the
+     * commit index, because it is unknown whether the leader has the entry.
      *
      * @param sent the message that the leader has just sent
      * @throws IOException if Ratis still does not use this membership
@@ -56,10 +56,10 @@ public interface GroupLog {
     void redeliver(long index, AppendEntriesRequestProto sent) throws IOException;
 
     /**
-     * Makes Ratis vote also for members that the log does not name yet: see {@link MissedVoters}.
+     * Makes Ratis also grant Raft votes to members that are not in the log yet; see {@link MissedVoters}.
      *
      * @param newest a membership beyond the end of the log
-     * @throws IOException if this Ratis cannot do that
+     * @throws IOException if this version of Ratis does not allow it
      */
     void voteFor(GroupConfiguration newest) throws IOException;
 
@@ -134,14 +134,14 @@ public interface GroupLog {
     }
 
     /**
-     * Gives Ratis a membership again that is in its log but that it no longer uses.
+     * Restores a membership that is in the log but that Ratis no longer uses.
      *
      * <table>
-     * <caption>How it is delivered</caption>
-     * <tr><td>not known to be committed<td>as an entry that the leader sends again: Ratis finds it in its log and uses
-     *     it
-     * <tr><td>committed<td>Ratis ignores such an entry, so the membership is sent with a snapshot of an earlier term:
-     *     Ratis refuses the snapshot but uses the membership: decision 0056
+     *   <caption>How it is delivered</caption>
+     *   <tr><td>not known to be committed<td>as an entry that the leader sends again: Ratis finds it in its log and
+     *       uses it
+     *   <tr><td>committed<td>Ratis ignores such an entry, so the membership is sent with a snapshot of an earlier
+     *       term. Ratis refuses the snapshot but uses the membership (decision 0056)
      * </table>
      */
     static final class GroupRedelivery {
@@ -152,7 +152,7 @@ public interface GroupLog {
         }
 
         /**
-         * @param sent a message of the leader; the membership is delivered in the same leader's name
+         * @param sent a message from the leader; the membership is delivered on behalf of that leader
          * @throws IOException if Ratis still does not use the membership
          */
         void deliver(long index, AppendEntriesRequestProto sent) throws IOException {
@@ -213,15 +213,15 @@ public interface GroupLog {
     }
 
     /**
-     * Makes Ratis vote for a member that was added while this one was away. In Raft a voter asks only whether the
-     * candidate's log is at least as new as its own, because the candidate counts by the membership in its own log.
-     * Ratis 3.3 also refuses a candidate that the voter's log does not name. If that vote is needed, nobody can ever be
-     * elected.
+     * Makes Ratis grant Raft votes to a member that was added while this member was unreachable. In Raft, a voter
+     * checks only that the candidate's log is at least as up to date as its own, because the candidate counts votes
+     * using the membership in its own log. Ratis 3.3 also refuses a candidate that is not in the voter's log. If that
+     * vote is needed for a majority, no leader can ever be elected.
      *
-     * <p>For this, Ratis gets a membership in memory for the index after the end of the log. The first entry from a
-     * leader removes it, and so does a restart. It is a change from the members in the log to the newest ones, so a
-     * majority of both would be needed to win an election or to commit anything by it. This member does not even ask
-     * for votes meanwhile ({@link KnownGroups#newestInEffect}).
+     * <p>As a workaround, this class gives Ratis an in-memory membership at the index just past the end of the log. The
+     * first entry from a leader removes that membership, and so does a restart. It is a joint configuration of the
+     * members in the log and the newest members, so winning an election or committing under it would require a majority
+     * of both. In addition, this member requests no votes while it is in effect ({@link KnownGroups#newestInEffect}).
      */
     static final class MissedVoters {
         private static final Logger LOG = LoggerFactory.getLogger(MissedVoters.class);
@@ -233,8 +233,8 @@ public interface GroupLog {
         }
 
         /**
-         * Does nothing if Ratis knows these members, or if the log ends within a change of membership, which already
-         * names the member that was added.
+         * Does nothing if Ratis already knows these members. Also does nothing if the log ends in the middle of a
+         * membership change, because that entry already lists the added member.
          */
         void admit(GroupConfiguration newest) throws IOException {
             RaftConfiguration now = division.getRaftConf();
@@ -272,7 +272,8 @@ public interface GroupLog {
         }
 
         /**
-         * Ratis calls the same method for the entries that a leader sends. It has no public one without a log entry.
+         * Uses reflection to call the method that Ratis itself calls for entries from a leader. No public method sets a
+         * membership without a log entry.
          */
         private void use(LogEntryProto change) throws IOException {
             try {

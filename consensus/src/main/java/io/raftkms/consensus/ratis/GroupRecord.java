@@ -25,7 +25,7 @@ public final class GroupRecord {
 
     /**
      * Called when Ratis reports that it has written the membership to its file. The membership is durable when this
-     * returns; otherwise the process ends. Called by the applying thread and by the thread that installs snapshots.
+     * returns; otherwise the process exits. Called by the applying thread and by the thread that installs snapshots.
      */
     public synchronized void written(long term, long index, RaftConfigurationProto group) {
         groups.applied(index);

@@ -16,28 +16,28 @@ import org.slf4j.LoggerFactory;
 /**
  * Remembers every membership that this member has seen, because Ratis forgets some. A membership takes effect as soon
  * as its configuration entry is in the log, but Ratis may drop it from memory when it receives a snapshot or entries,
- * even if it does not accept them: decision 0056.
+ * even if it does not accept them (decision 0056).
  *
  * <table>
- * <caption>A message from the leader that installs a snapshot and contains a membership</caption>
- * <tr><td>the message has an older term than this member<td>not delivered: Ratis would refuse the snapshot but use the
- *     membership
- * <tr><td>its membership is the one in effect, or a later one<td>delivered
- * <tr><td>its membership is earlier; the message contains the whole snapshot, the log ends at or before the end of the
- *     snapshot, and the membership in effect is a log entry of an earlier term than the leader's<td>delivered: the
- *     leader never had that entry, so it is not committed, and it disappears together with the log
- * <tr><td>its membership is earlier, in any other case<td>not delivered
+ *   <caption>A message from the leader that installs a snapshot and contains a membership</caption>
+ *   <tr><td>the message has an older term than this member<td>not delivered: Ratis would refuse the snapshot but use
+ *       the membership
+ *   <tr><td>its membership is the one in effect, or a later one<td>delivered
+ *   <tr><td>its membership is earlier; the message contains the whole snapshot, the log ends at or before the end of
+ *       the snapshot, and the membership in effect is a log entry of an earlier term than the leader's<td>delivered:
+ *       the leader never had that entry, so it is not committed, and it disappears together with the log
+ *   <tr><td>its membership is earlier, in any other case<td>not delivered
  * </table>
  *
  * <table>
- * <caption>May this member count votes by the membership in effect</caption>
- * <tr><td>Raft is not running<td>no
- * <tr><td>the log has a later configuration entry<td>no
- * <tr><td>its index is beyond the end of the log, or the log has another entry at its index: it came with a snapshot,
- *     from a leader that may not have committed it<td>no
- * <tr><td>a later membership was applied, installed with a snapshot, or read from the membership file at start, and the
- *     log has no other entry at its index<td>no
- * <tr><td>else<td>yes
+ *   <caption>Whether this member may count Raft votes using the membership in effect</caption>
+ *   <tr><td>Raft is not running<td>no
+ *   <tr><td>the log has a later configuration entry<td>no
+ *   <tr><td>its index is beyond the end of the log, or the log has a different entry at its index: it came with a
+ *       snapshot, from a leader that may not have committed it<td>no
+ *   <tr><td>a later membership was applied, installed with a snapshot, or read from the membership file at startup, and
+ *       the log has no other entry at its index<td>no
+ *   <tr><td>otherwise<td>yes
  * </table>
  */
 public final class KnownGroups {
@@ -81,9 +81,9 @@ public final class KnownGroups {
     }
 
     /**
-     * Records the membership in effect. Must be called regularly, because nobody sends a leader the entries that it
-     * writes itself. The log may be truncated between the two reads and have another entry at this index; such an entry
-     * must not be taken for a configuration entry that Ratis dropped.
+     * Records the membership in effect. Must be called regularly, because the entries that a leader writes itself never
+     * pass through {@link #sent}. The log may be truncated between the two reads and have a different entry at this
+     * index. Such an entry must not be mistaken for a configuration entry that Ratis dropped.
      */
     public synchronized void observe() {
         if (runs()) {
@@ -128,11 +128,13 @@ public final class KnownGroups {
     }
 
     /**
-     * Puts each membership into effect again that Ratis dropped when it processed these entries. Ratis drops every
-     * membership from the first entry of a message on, even if the entries are only sent again and the log already has
-     * later ones. When it truncates the log, it drops every membership from the first removed entry on, including one
-     * that has just replaced it. Call this under the same lock under which the message was delivered, but never while
-     * holding a monitor that Ratis may wait for.
+     * Restores each membership that Ratis dropped when it processed these entries. Ratis drops every membership at or
+     * after the first entry of a message, even if the entries are only a retransmission and the log already has later
+     * ones. When it truncates the log, it drops every membership at or after the first removed entry, including a
+     * membership that has just replaced that entry.
+     *
+     * <p>Call this under the same lock under which the message was delivered, but never while holding a monitor that
+     * Ratis may wait for.
      */
     void restoreDropped(AppendEntriesRequestProto delivered) {
         GroupLog now = log;
@@ -150,8 +152,8 @@ public final class KnownGroups {
     }
 
     /**
-     * Called while no leader is heard, with a membership whose entry the log may lack. Ratis would refuse its vote to
-     * the members that only this membership names.
+     * Called while there is no contact with a leader, with a membership that may be missing from the log. Without this
+     * call, Ratis would refuse its Raft vote to members that appear only in that membership.
      */
     public synchronized void missed(GroupConfiguration newest) {
         if (!runs() || newest.index() <= log.end()) {

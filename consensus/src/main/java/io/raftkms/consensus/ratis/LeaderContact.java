@@ -12,8 +12,8 @@ import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 
 /**
- * Records when a leader last proved to be alive. Ratis' own figure is reset by every unsuccessful election, so this
- * class keeps the latest proof. {@link #observe} must be called at least once per election timeout.
+ * Records when a leader last showed that it is alive. Ratis's own timer is reset by every unsuccessful election, so
+ * this class keeps the time of the latest contact. {@link #observe} must be called at least once per election timeout.
  */
 public final class LeaderContact {
     private final LongSupplier nanoTime;
@@ -25,24 +25,24 @@ public final class LeaderContact {
         this.lastProof = new AtomicLong(nanoTime.getAsLong());
     }
 
-    /** The time since the latest proof, or since construction if there was none yet. */
+    /** The time since the latest contact, or since construction if there was none yet. */
     public Duration since() {
         return Duration.ofNanos(Math.max(0, nanoTime.getAsLong() - lastProof.get()));
     }
 
     /**
-     * Completes when a leader has committed an entry for the first time since this member's start. Until then a
-     * leader may lose its followers again at once.
+     * Completes when a leader has committed an entry for the first time since this member's start. Until then a leader
+     * may lose its followers at any moment.
      */
     public CompletableFuture<Void> firstCommit() {
         return firstCommit;
     }
 
     /**
-     * Evaluates the applied index. It only rises after a leader has reported a committed entry.
+     * Evaluates the applied index. It increases only after a leader has reported a committed entry.
      *
      * @param index the index of the last applied entry
-     * @param atStart the applied index at start: that of the snapshot, or -1
+     * @param atStart the applied index at startup: the snapshot's index, or -1
      */
     public void applied(long index, long atStart) {
         if (index > atStart) {

@@ -48,7 +48,10 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
         empty = getLatestSnapshot() == null;
     }
 
-    /** Ratis asks twice for each append, and would list the directory every time until it finds a snapshot. */
+    /**
+     * Skips the lookup while the directory is known to be empty. Ratis calls this twice per append, and would list the
+     * directory every time until it finds a snapshot.
+     */
     @Override
     public SingleFileSnapshotInfo getLatestSnapshot() {
         return empty ? null : super.getLatestSnapshot();
@@ -63,7 +66,7 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
         return latest;
     }
 
-    /** Ratis may put a received snapshot into the directory from now on. */
+    /** Records that Ratis may put a received snapshot into the directory from now on. */
     void expectInstallation() {
         empty = false;
     }
@@ -94,7 +97,7 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
 
     /**
      * Reads and writes snapshot files so that they survive a power failure at any moment. Ratis requires the MD5 file
-     * beside each snapshot; we rely on the checksum inside the snapshot.
+     * next to each snapshot; we rely on the checksum inside the snapshot.
      */
     public static final class SnapshotFiles {
         private SnapshotFiles() {}
@@ -165,7 +168,8 @@ public final class LedgerSnapshots extends SimpleStateMachineStorage {
          *
          * @param last the last entry applied to this state
          * @return the index of the last entry in a snapshot that was completed since the last call or that already
-         *     contains this state; {@link RaftLog#INVALID_LOG_INDEX} if there is none yet, then Ratis calls again
+         *     contains this state; {@link RaftLog#INVALID_LOG_INDEX} if there is none yet, in which case Ratis calls
+         *     again
          */
         synchronized long take(LedgerState state, TermIndex last) {
             if (paused || last.getIndex() < 0 || !underWay.isDone()) {

@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * no decisions itself.
  *
  * <table>
- *   <caption>What ends the process here</caption>
+ *   <caption>Events that terminate the process</caption>
  *   <tr><th>event<th>fault
  *   <tr><td>entry of an unknown version or kind<td>{@link MessageCode#ENTRY_UNKNOWN}
  *   <tr><td>entry contradicts watermark or run record<td>the fault that they report
@@ -82,10 +82,10 @@ public final class LedgerStateMachine extends BaseStateMachine {
     private final AppliedObserver observer;
     private final Consumer<String> closed;
 
-    /** Written only by Ratis' applying thread. */
+    /** Written only by Ratis's applying thread. */
     private volatile LedgerState state = LedgerState.EMPTY;
 
-    /** Follows {@link #state}, for readers that need its index too. */
+    /** Mirrors {@link #state}, for readers that also need its log index. */
     private volatile AppliedLedger indexed = new AppliedLedger(LedgerState.EMPTY, RaftLog.INVALID_LOG_INDEX);
 
     private final AtomicReference<CompletableFuture<Void>> nextAppend =
@@ -94,12 +94,12 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /**
      * @param groups is notified of each membership that Ratis has written to its file
      * @param leaders is notified of each new leader, before the first entry of its term is accepted
-     * @param leadershipMoved runs when leadership may have changed; must return at once
+     * @param leadershipMoved runs when leadership may have changed; must return immediately
      * @param snapshotWriting writes snapshots, which can take as long as an fsync of the data of all keys
-     * @param beforeRelease records which followers have confirmed an applied entry, before its answer can be released;
-     *     must return at once
+     * @param beforeRelease records which followers have acknowledged an applied entry, before its answer can be
+     *     released; must return immediately
      * @param observer is notified of applied entries; cannot affect the state machine
-     * @param closed is told how Ratis shut itself down; ends the process
+     * @param closed is told how Ratis shut itself down; terminates the process
      */
     public LedgerStateMachine(
             MarkGuard guard,
@@ -126,7 +126,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return state;
     }
 
-    /** What the ledger becomes if all entries of this member's log are committed. */
+    /** The state that the ledger will have if all entries of this member's log are committed. */
     public LedgerState expectedLedger(RaftLog log) {
         return indexed.withRestOf(log);
     }
@@ -162,9 +162,9 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Called before Ratis installs a received snapshot: it asserts that the state machine is paused. Ratis then
-     * replaces the snapshot directory with the received files and purges the log, both before it calls {@link
-     * #reinitialize}. The received files must therefore be made durable here.
+     * Called before Ratis installs a received snapshot. Ratis asserts that the state machine is paused. Ratis then
+     * replaces the snapshot directory with the received files and purges the log, both before it calls
+     * {@link #reinitialize}. The received files must therefore be made durable here.
      */
     @Override
     public synchronized void pause() {
@@ -233,10 +233,11 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Called before Ratis truncates its log. Only uncommitted entries may be removed, but after a start Ratis itself
-     * considers no entry after the snapshot committed, so this checks against the applied entries.
+     * Called before Ratis truncates its log. Only uncommitted entries may be removed. After a restart, however, Ratis
+     * treats every entry after the snapshot as uncommitted, so this method checks against the entries that this member
+     * has applied.
      *
-     * @param index the first entry to be removed (Ratis' own comment says the last one that stays, but its code passes
+     * @param index the first entry to be removed (Ratis's own comment says the last one that stays, but its code passes
      *     the first one to remove)
      */
     @Override
@@ -252,7 +253,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** True once this member has applied again everything that it had applied before its start. */
+    /** True once this member has replayed every entry that it had applied before it restarted. */
     public boolean hasReplayed() {
         return guard.hasReplayed();
     }
@@ -299,15 +300,18 @@ public final class LedgerStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Answers a read, which only shows that this member's ledger is current; its caller reads the ledger itself. */
+    /**
+     * Answers a Raft read with an empty message. The read only proves that this member's ledger is current; the caller
+     * then reads the ledger directly.
+     */
     @Override
     public CompletableFuture<Message> query(Message request) {
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
     /**
-     * Isolates the member from its observer: what the observer throws is logged as an error and has no other effect.
-     * Only errors of the JVM itself are passed on.
+     * Isolates the member from its observer: anything that the observer throws is logged as an error and has no other
+     * effect. Only errors of the JVM itself are rethrown.
      */
     static void guarded(long index, Runnable call) {
         try {
@@ -319,7 +323,10 @@ public final class LedgerStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Ends the process and returns the exception to throw; an exception while applying also makes Ratis shut down. */
+    /**
+     * Terminates the process and returns the exception to throw; an exception while applying also makes Ratis shut
+     * down.
+     */
     private IllegalStateException halted(MessageCode fault, long index, Exception cause) {
         String detail = "Log entry " + index + " cannot be applied: " + cause.getMessage();
         failStop.halt(fault, detail, cause);
@@ -400,7 +407,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
     /**
      * Carries an answer from the applying thread to the submitter in the same process. Ratis passes replies by
      * reference, so the answer needs no encoding. The message content is empty, so no ledger data can leave through
-     * Ratis' own client protocol.
+     * Ratis's own client protocol.
      *
      * @param committedNanos when this member began to apply the entry, by {@link System#nanoTime}
      */
@@ -412,27 +419,28 @@ public final class LedgerStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Is notified of each new leader, after Ratis has written the new term to the vote file and before it accepts the
+     * Observes each new leader, after Ratis has written the new term to the Raft vote file and before it accepts the
      * first entry of that term.
      */
     @FunctionalInterface
     public interface KnownLeader {
-        /** Must end the process if the vote or the term is not durable. */
+        /** Must terminate the process if the Raft vote or the term is not durable. */
         void newLeader(RaftPeerId leader, long term);
     }
 
     /**
-     * The records that a member keeps in addition to Raft's files while it applies entries: the watermark, a second
-     * safeguard against wiped or swapped Raft data, and the last applied entry. Called in log order from one thread.
+     * The records that a member keeps in addition to Raft's files while it applies entries: the last applied entry and
+     * the watermark. The watermark is a second safeguard against wiped or swapped Raft data. Called in log order from
+     * one thread.
      */
     interface MarkGuard {
-        /** True once this member has applied again everything that it had applied before its start. Thread-safe. */
+        /** True once this member has replayed every entry that it had applied before it restarted. Thread-safe. */
         boolean hasReplayed();
 
         /** The highest index that this member had applied before its start; -1 for none. */
         long lastIndexBeforeStart();
 
-        /** True if the records contain this key, so the member has applied its enrolment at some time. Thread-safe. */
+        /** True if the records contain this key, so the member has applied its enrollment at some time. Thread-safe. */
         boolean hasRecorded(KeyId key);
 
         int recordedKeyCount();
@@ -440,7 +448,7 @@ public final class LedgerStateMachine extends BaseStateMachine {
         /**
          * Checks an entry against the records, then updates them. Called before the new state becomes visible.
          *
-         * @throws MemberFaultException if the entry contradicts the records: the process must end
+         * @throws MemberFaultException if the entry contradicts the records: the process must exit
          */
         void beforeApply(long term, long index, Transition transition) throws MemberFaultException;
 
@@ -454,7 +462,8 @@ public final class LedgerStateMachine extends BaseStateMachine {
         void applied(long term, long index, LedgerState state) throws MemberFaultException;
 
         /**
-         * Called before a snapshot replaces the state, at start or from the leader. The snapshot is already durable.
+         * Called before a snapshot replaces the state, either at startup or sent by the leader. The snapshot is already
+         * durable.
          *
          * @throws MemberFaultException if it contradicts the records
          */

@@ -15,8 +15,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 
 /**
- * Makes gRPC use {@link MemberNameResolver} for every channel to a host and port: our own channels, and those of Ratis,
- * which cannot be configured. gRPC finds this class by its name in {@code META-INF/services}.
+ * Makes gRPC use {@link MemberNameResolver} for every channel to a host and port: our own channels and Ratis's
+ * channels, which cannot be configured. gRPC finds this class by its name in {@code META-INF/services}.
  */
 public final class MemberNames extends NameResolverProvider {
     private static final String SCHEME = "dns";
@@ -60,7 +60,7 @@ public final class MemberNames extends NameResolverProvider {
     /**
      * Resolves the addresses of a member for one gRPC channel. gRPC asks before it connects, and again whenever a
      * connection was lost or failed. gRPC's own resolver caches an answer for 30 s, and fails every call of a channel
-     * as soon as a look-up fails.
+     * as soon as a lookup fails.
      */
     static final class MemberNameResolver extends NameResolver {
         private final String authority;
@@ -113,8 +113,9 @@ public final class MemberNames extends NameResolverProvider {
         }
 
         /**
-         * Shuffles the addresses. The channel tries them one after the other. Raft's channels may wait long for one
-         * that does not answer and are then replaced; the new channel must not always begin with the same address.
+         * Shuffles the addresses. The channel tries them one after the other. Raft's channels may wait a long time for
+         * an address that does not answer, and are then replaced. The new channel must not always begin with the same
+         * address.
          */
         private List<EquivalentAddressGroup> inAnyOrder(List<InetAddress> found) {
             List<EquivalentAddressGroup> addresses = new ArrayList<>();

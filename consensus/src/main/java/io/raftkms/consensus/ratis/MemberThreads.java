@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The threads that Ratis starts for a member. If one of them dies of an exception, the process ends. */
+/** The threads that Ratis starts for a member. If one of them dies of an exception, the process exits. */
 public final class MemberThreads extends ThreadGroup {
     /** Extra room in the list, because threads may start between counting and listing them. */
     private static final int SPARE = 64;
@@ -34,10 +34,10 @@ public final class MemberThreads extends ThreadGroup {
     }
 
     /**
-     * True if another election of this member than the one of the calling thread may be writing its vote now. This
-     * includes an election that was already cancelled, because Ratis does not wait until its disk write ends. An
+     * True if an election on this member, other than the calling thread's election, may be writing its Raft vote now.
+     * This includes an election that was already canceled, because Ratis does not wait until its disk write ends. An
      * election cannot be writing while it waits for votes, nor between two rounds, because it checks for cancellation
-     * before the next round. Recognises this by the thread and method names of Ratis 3.3.
+     * before the next round. Relies on the thread and method names of Ratis 3.3.
      */
     public boolean otherElectionWrites() {
         String own = ASKS.matcher(Thread.currentThread().getName()).replaceFirst("");
@@ -52,14 +52,14 @@ public final class MemberThreads extends ThreadGroup {
         return methods.contains(ROUND) && !methods.contains(WAITS);
     }
 
-    /** True while a thread of Ratis runs an election for this member. Recognises it by the thread name in Ratis 3.3. */
+    /** True while a Ratis thread runs an election for this member. Recognizes it by the thread name in Ratis 3.3. */
     public boolean isElectionRunning() {
         return someThread(thread -> thread.getName().contains("LeaderElection"));
     }
 
     /**
      * The election timers: threads that detect the loss of the leader while this member is a follower or a listener.
-     * Recognises them by the thread name in Ratis 3.3.
+     * Recognizes them by the thread name in Ratis 3.3.
      */
     public List<Thread> timers() {
         return Arrays.stream(all())
@@ -71,7 +71,10 @@ public final class MemberThreads extends ThreadGroup {
         return Arrays.stream(all()).anyMatch(is);
     }
 
-    /** All live threads of this group. If the list is full, some may be missing, so it is built again. */
+    /**
+     * All live threads of this group. If the array fills up, some threads may be missing, so the enumeration is
+     * repeated.
+     */
     private Thread[] all() {
         while (true) {
             Thread[] threads = new Thread[activeCount() + SPARE];

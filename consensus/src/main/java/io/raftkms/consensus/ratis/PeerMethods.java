@@ -14,7 +14,7 @@ public final class PeerMethods {
     /** The largest request of a validator node: a vote with a vote extension of 1 MiB. */
     private static final int MAX_REQUEST_BYTES = 1_056_218;
 
-    /** The most that the signer's own message may add to the request in it. */
+    /** The maximum number of bytes that the signer's message may add around the request. */
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
     /** The longest message on the peer port in either direction. A longer one makes the call fail. */
@@ -33,7 +33,7 @@ public final class PeerMethods {
 
     /** A relay asks for a signature. */
     public static final MethodDescriptor<byte[], byte[]> RELAY_SIGN = method("RelaySign");
-    /** A relay reports on itself, and learns about the cluster. */
+    /** A relay reports its own status and receives the cluster's status. */
     public static final MethodDescriptor<byte[], byte[]> RELAY_STATUS = method("RelayStatus");
 
     private PeerMethods() {}

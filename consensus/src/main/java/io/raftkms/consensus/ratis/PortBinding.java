@@ -22,12 +22,11 @@ public record PortBinding(String purpose, String host, int port) {
 
     /**
      * Checks that the port is free by binding and releasing it. Call this before building a server: if the port is in
-     * use, Ratis would log a stack trace and announce that it ends the process. A cluster of one that listens on
-     * loopback does without this port, because nobody calls it.
+     * use, Ratis would log a stack trace and announce that it is terminating the process. A single-member cluster that
+     * listens on loopback does not need this particular port, because no other member calls it.
      *
      * @param alone whether the cluster has only one member
-     * @return the port to open: this one, or port 0, which stands for any free one, if this one is in use and not
-     *     needed
+     * @return the port to open: this port, or port 0 (any free port) if this port is in use and not needed
      * @throws MemberFaultException {@link MessageCode#PORT_IN_USE} or {@link MessageCode#ADDRESS_UNUSABLE}
      */
     public PortBinding requireFree(boolean alone) throws MemberFaultException {
@@ -86,7 +85,7 @@ public record PortBinding(String purpose, String host, int port) {
     /** True if a failed bind caused this failure. */
     public static boolean isBindFailure(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            // The exception class of the native transport extends this one.
+            // The native transport throws a subclass of BindException.
             if (cause instanceof BindException) {
                 return true;
             }
@@ -100,25 +99,26 @@ public record PortBinding(String purpose, String host, int port) {
 
     /**
      * Limits the resources that one caller can use on the Raft port or the peer port. Only members can make calls. The
-     * limits protect against a defective member, and against strangers who connect and send nothing.
+     * limits protect against a defective member, and against unauthenticated clients that connect and send nothing.
      *
      * <p>There is no limit for idle time or age. Followers rarely call each other, and if they had to reconnect after
-     * the loss of a leader, every election would take a TLS handshake longer. The member that opened a connection keeps
-     * it open ({@code PeerClients}; {@link RaftConnections} for those of Ratis). These settings detect connections
-     * whose other end is gone.
+     * the loss of a leader, every election would be delayed by a TLS handshake. The member that opened a connection
+     * keeps it open ({@code PeerClients}; {@link RaftConnections} for Ratis's connections). These settings detect
+     * connections whose other end is gone.
      */
     public static NettyServerBuilder withCallLimits(NettyServerBuilder port) {
         // A follower has one open call for each of its links, and Raft has a few streams. gRPC itself sets no limit.
         return port.maxConcurrentCallsPerConnection(512)
                 // Names, the deadline and gRPC's own headers need only a few hundred bytes.
                 .maxInboundMetadataSize(8 * 1024)
-                // From accepting a connection to the end of the TLS and HTTP/2 handshakes. The default is two minutes.
+                // The time from accepting a connection to the end of the TLS and HTTP/2 handshakes. The default is two
+                // minutes.
                 .handshakeTimeout(10, TimeUnit.SECONDS)
                 // A connection without traffic for this time is probed. The default is two hours.
                 .keepAliveTime(30, TimeUnit.SECONDS)
                 // The connection is closed if the probe is not answered within this time.
                 .keepAliveTimeout(10, TimeUnit.SECONDS)
-                // Calls that are cancelled right after they begin cost this side more than the caller.
+                // Calls that are canceled right after they begin cost this side more than the caller.
                 .maxRstFramesPerWindow(1_000, 10);
     }
 }

@@ -40,14 +40,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps Raft's connections to all other members open, so that an election and the first entry after it need not wait
- * for a name look-up, TCP or TLS. By default, gRPC connects only when a call needs it, closes connections after half an
+ * for a name lookup, TCP or TLS. By default, gRPC connects only when a call needs it, closes connections after half an
  * hour without use, waits up to two minutes before it retries an unreachable member, and does not detect a host that
- * stops responding: decision 0060.
+ * stops responding (decision 0060).
  */
 public final class RaftConnections {
     private static final Logger LOG = LoggerFactory.getLogger(RaftConnections.class);
 
-    /** How often {@link #connect} must be called. An unreachable member is not tried more often than this. */
+    /** How often {@link #connect} must be called. An unreachable member is not retried more often than this. */
     public static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     /** How often {@link #probe} must be called; the same interval as for the channels to the peer port. */
@@ -83,8 +83,9 @@ public final class RaftConnections {
     }
 
     /**
-     * Makes a failed channel idle. A failed channel fails every call at once until gRPC's next attempt to connect,
-     * whereas an idle one connects for the call. This way a member that has just come back gets the next vote request.
+     * Makes a failed channel idle. A failed channel fails every call immediately until gRPC's next attempt to connect,
+     * whereas an idle one connects for the call. This way a member that has just come back gets the next Raft vote
+     * request.
      */
     private static void idleAfterFailure(ManagedChannel channel) {
         ConnectivityState state = channel.getState(false);
@@ -150,11 +151,12 @@ public final class RaftConnections {
     }
 
     /**
-     * Asks a member whether it would start an election if its leader told it to. This is Ratis' call for that purpose,
-     * but without a request: {@link RaftGate.CandidacyInterceptor} judges a call by its headers, and gRPC ends a call
-     * without a request before Ratis sees it. So members of every version answer, and nothing happens on them.
+     * Asks a member whether it would start an election if its leader told it to. Makes Ratis's call for starting an
+     * election, but sends no request message. {@link RaftGate.CandidacyInterceptor} decides from the headers alone, and
+     * gRPC ends a call without a request before Ratis sees it. Members of every version therefore answer, and the call
+     * has no side effects.
      *
-     * @return why the member would not; empty if it would. Completes on a thread of gRPC
+     * @return why the member would not start an election; empty if it would. Completes on a gRPC thread
      */
     public CompletableFuture<Optional<String>> whyNoCandidate(MemberId other, Duration limit) {
         Optional<ManagedChannel> channel = others().stream()
@@ -207,8 +209,8 @@ public final class RaftConnections {
     }
 
     /**
-     * The gRPC channels of Ratis to the other members: one for entries and votes, one for heartbeats. Ratis has no API
-     * for the channels or their settings, so this class finds them by type in the fields of Ratis' client.
+     * The gRPC channels of Ratis to the other members: one for entries and Raft votes, one for heartbeats. Ratis has no
+     * API for the channels or their settings, so this class finds them by type in the fields of Ratis's client.
      */
     public static final class PeerChannels {
         private final GrpcServicesImpl services;

@@ -48,33 +48,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Raft port, and what every message passes on its way to Ratis. The port accepts only Raft's own messages, and only
- * from members. With Ratis' client and admin services, any holder of a certificate could write to the log or change the
- * membership. They are not opened at all; their functions are used only inside this process. Ratis requires a server
- * for each of them, so it gets servers without services, on addresses that exist only inside this JVM.
+ * The Raft port and the checks that every message passes before it reaches Ratis. The port accepts only Raft's own
+ * messages, and only from members. With Ratis's client and admin services, any holder of a certificate could write to
+ * the log or change the membership. Those services are never exposed; their functions are used only inside this
+ * process. Ratis requires a server for each of them, so it gets servers without services, on addresses that exist only
+ * inside this JVM.
  *
  * <table>
- * <caption>The order of the checks, which safety depends on</caption>
- * <tr><th>check<th>lets pass<th>why here
- * <tr><td>{@link DurableVoteRpc}<td>a vote in a reply, once it is durable<td>outermost: no reply gets around it
- * <tr><td>{@link CallerInterceptor}<td>calls of members<td>names the caller to all that follow
- * <tr><td>{@link RevokedInterceptor}<td>messages while the caller's certificate is not revoked<td>needs the caller
- * <tr><td>{@link AddresseeInterceptor}<td>messages from the caller itself to this member<td>needs the caller; what
- *     follows believes the sender in a message
- * <tr><td>{@link CandidacyInterceptor}<td>a request to stand for election, if this member stands<td>needs no lock
- * <tr><td>{@link PreVoteInterceptor}<td>pre-votes, unless another candidate has its time<td>needs no lock
- * <tr><td>{@link OneAtATimeInterceptor}<td>everything, one change of log or vote at a time<td>holds the lock for the
- *     rest
- * <tr><td>{@link ListenerTimer}<td>entries, once a listener's timer has ended<td>the role must not change afterwards
- * <tr><td>{@link GroupInterceptor}<td>snapshots, unless their membership is outdated<td>nothing may change between its
- *     check and the delivery
- * <tr><td>{@link CommitBoundInterceptor}<td>everything, with a commit index that the message covers<td>innermost:
- *     Ratis gets what it returns
+ *   <caption>The order of the checks, which safety depends on</caption>
+ *   <tr><th>check<th>allows<th>reason for its place in the order
+ *   <tr><td>{@link DurableVoteRpc}<td>a Raft vote in a reply, once it is durable<td>outermost: no reply can bypass
+ *       it
+ *   <tr><td>{@link CallerInterceptor}<td>calls from members<td>identifies the caller for all later checks
+ *   <tr><td>{@link RevokedInterceptor}<td>messages while the caller's certificate is not revoked<td>needs the
+ *       caller
+ *   <tr><td>{@link AddresseeInterceptor}<td>messages from the caller itself to this member<td>needs the caller;
+ *       later checks trust the sender named in a message
+ *   <tr><td>{@link CandidacyInterceptor}<td>a request to stand for election, if this member stands<td>needs no lock
+ *   <tr><td>{@link PreVoteInterceptor}<td>pre-votes, unless another candidate is in its grace period<td>needs no
+ *       lock
+ *   <tr><td>{@link OneAtATimeInterceptor}<td>everything, one change of log or vote at a time<td>holds the lock for
+ *       the remaining checks
+ *   <tr><td>{@link ListenerTimer}<td>entries, once a listener's timer has ended<td>the role must not change
+ *       afterward
+ *   <tr><td>{@link GroupInterceptor}<td>snapshots, unless their membership is outdated<td>nothing may change
+ *       between its check and the delivery
+ *   <tr><td>{@link CommitBoundInterceptor}<td>everything, with a commit index that the message covers<td>innermost:
+ *       Ratis receives its output
  * </table>
  */
 public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftGate.class);
-    /** Two threads, so that a heartbeat rarely has to wait for entries before it. */
+    /** Two threads, so that a heartbeat rarely has to wait behind entries. */
     private static final int CONNECTION_THREADS = 2;
 
     private static final String APPEND_ENTRIES =
@@ -83,7 +88,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     private final MemberTls tls;
     private final Silence silence;
     private final ListenerTimer listenerTimer;
-    /** The first one is called first. */
+    /** The checks, in the order in which they run. */
     private final List<ServerInterceptor> checks;
 
     private final EventLoopGroup connections;
@@ -130,7 +135,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
             } catch (SSLException e) {
                 throw new IllegalStateException("This Java runtime cannot use the TLS certificates or key.", e);
             }
-            // gRPC calls the interceptor first that was added last.
+            // gRPC runs interceptors in the reverse order of their registration.
             for (int last = checks.size() - 1; last >= 0; last--) {
                 builder.intercept(checks.get(last));
             }
@@ -183,7 +188,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     /**
      * Delivers a Raft message only if its sender is the member in the connection's certificate and its addressee is
      * this member. Ratis counts an acknowledgement for the member that it intended to ask, no matter which member
-     * answered. With a wrong address in one member's configuration, a single disk could count twice towards a majority.
+     * answered. With a wrong address in one member's configuration, a single disk could count twice toward a majority.
      */
     static final class AddresseeInterceptor extends MessageCheck {
         private final ByteString self;
@@ -228,8 +233,8 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     }
 
     /**
-     * While this member does not stand, refuses a leader's request to start an election immediately: it would raise the
-     * term for an election that this member cannot win.
+     * While this member does not stand for election, refuses a leader's request to start an election immediately. Such
+     * an election would raise the term, and this member could not win it.
      */
     static final class CandidacyInterceptor implements ServerInterceptor {
         private static final String STAND =
@@ -282,10 +287,10 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     }
 
     /**
-     * Delivers entries, snapshots, vote requests and requests to stand for election one at a time. Ratis checks the
-     * term of an append under its monitor, but inserts the entries after leaving it. If this member votes in between,
-     * it promises the new leader a log without those entries, and then still acknowledges them to the old leader:
-     * decision 0020.
+     * Delivers entries, snapshots, Raft vote requests and requests to stand for election one at a time. Ratis checks
+     * the term of an append under its monitor, but inserts the entries after leaving it. If this member votes in
+     * between, it promises the new leader a log without those entries, and then still acknowledges them to the old
+     * leader (decision 0020).
      *
      * <p>Entries are inserted on the delivering thread, because {@link RatisProperties} turns composed appends off. The
      * wait for the disk happens elsewhere. Heartbeats insert nothing and are delivered without the lock.
@@ -341,13 +346,13 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     /**
      * Stops the election timer of a listener before entries are delivered to it. If an entry makes the listener a
      * voter, Ratis 3.3 waits, while holding its monitor, for the timer thread to end. That thread may be waiting for
-     * the same monitor, which would be a deadlock. A listener does not need the timer, and a new voter gets a new one:
-     * decision 0020.
+     * the same monitor, which would be a deadlock. A listener does not need the timer, and a new voter gets a new one
+     * (decision 0020).
      *
      * <p>Runs under the lock of {@link OneAtATimeInterceptor}. Only entries can cause this deadlock.
      */
     static final class ListenerTimer extends MessageCheck {
-        /** The longest wait for Raft to start and for the timer thread to end; both normally happen at once. */
+        /** The longest wait for Raft to start and for the timer thread to end; both normally happen immediately. */
         private static final Duration LIMIT = Duration.ofSeconds(10);
 
         private final MemberThreads threads;
@@ -401,7 +406,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
         }
 
         /**
-         * Interrupts the timers if this member is a listener. Holds Ratis' monitor, so the role cannot change in
+         * Interrupts the timers if this member is a listener. Holds Ratis's monitor, so the role cannot change in
          * between.
          */
         private List<Thread> interrupted(RaftServer.Division raft) {
@@ -452,11 +457,11 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
     }
 
     /**
-     * Prevents a message from committing an entry that it neither contains nor refers to. From a message, a follower
-     * may commit the entries in it and everything up to the previous entry that it names, because the leader has the
-     * same entries up to there. If a message names no previous entry, Ratis commits one entry too many. A heartbeat
-     * that arrives before the leader's first entry then commits the first entry of a deposed leader. That entry can
-     * never be replaced, and the member accepts no entries any more: decision 0020.
+     * Prevents a message from committing an entry that it neither contains nor refers to. A follower may commit the
+     * entries in a message and everything up to the previous entry that the message names, because the leader has the
+     * same entries up to that point. If a message names no previous entry, Ratis commits one entry too many. A
+     * heartbeat that arrives before the leader's first entry then commits the first entry of a deposed leader. That
+     * entry can never be replaced, and the member accepts no further entries (decision 0020).
      */
     static final class CommitBoundInterceptor implements ServerInterceptor {
         @Override
@@ -484,7 +489,7 @@ public final class RaftGate implements GrpcServices.Customizer, AutoCloseable {
         }
     }
 
-    /** Checks each message of a call before what follows gets it. The first refused message ends the call. */
+    /** Checks each message of a call before passing it on. The first refused message ends the call. */
     abstract static class MessageCheck implements ServerInterceptor {
         /** The status with which this message ends the call; empty if the message may be delivered. */
         abstract Optional<Status> refusal(Object message);

@@ -20,7 +20,7 @@ import org.apache.ratis.util.TimeDuration;
  * updates about ten timers for each entry, and its own implementation stores a thousand values for each of them.
  */
 public final class RaftTimers extends MetricRegistries {
-    /** The name of Ratis' timer for the fsync of the log. */
+    /** The name of Ratis's timer for the fsync of the log. */
     private static final String LOG_SYNC = "syncTime";
 
     private static final String LOG = "log_worker";
@@ -87,12 +87,12 @@ public final class RaftTimers extends MetricRegistries {
         private static final LongCounter NO_COUNTER = new LongCounter() {
             @Override
             public void inc(long amount) {
-                // Nobody reads it.
+                // The value is never read.
             }
 
             @Override
             public void dec(long amount) {
-                // Nobody reads it.
+                // The value is never read.
             }
 
             @Override
@@ -118,7 +118,7 @@ public final class RaftTimers extends MetricRegistries {
 
         @Override
         public <T> void gauge(String name, Supplier<Supplier<T>> value) {
-            // Nobody reads it.
+            // The value is never read.
         }
 
         @Override

@@ -16,7 +16,7 @@ import org.apache.ratis.util.TimeDuration;
  * explicitly even if they equal the default, and {@link SettingAssertions} checks them.
  */
 public final class RatisProperties {
-    /** Ratis refuses further writes instead of queueing them. */
+    /** Above this limit, Ratis refuses writes instead of queuing them. */
     static final int MAX_PENDING_WRITES = 1024;
 
     /** Numbers for ports that {@link RaftGate} never opens; Ratis only requires them to be different. */
@@ -88,15 +88,15 @@ public final class RatisProperties {
         TimeDuration max = of(timeouts.max());
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, max);
-        // Members that have just started take longer to vote. Ratis uses this timeout only until the first leader or
-        // vote.
+        // Members that have just started take longer to cast Raft votes. Ratis uses this timeout only until the first
+        // leader or vote.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, min);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, alone ? max : of(timeouts.leaderless()));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.ONE_SECOND);
         RaftServerConfigKeys.Rpc.setSlownessTimeout(properties, seconds(5));
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // By default, a leader that lost its majority does not stand again for 10 s, even if no other member has a
-        // complete log.
+        // By default, a leader that lost its majority does not stand for election again for 10 s, even if no other
+        // member has a complete log.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
         RaftServerConfigKeys.setSleepDeviationThreshold(properties, max);
         RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(2));
@@ -105,8 +105,8 @@ public final class RatisProperties {
 
     /**
      * A read sees everything that was committed before it. The lease lasts nine tenths of the shortest election
-     * timeout, from the time when the messages were sent that a majority has answered. Ratis ends it before leadership
-     * moves.
+     * timeout, measured from when the leader sent the messages that a majority answered. Ratis ends the lease before
+     * leadership moves.
      */
     private static void reads(RaftProperties properties) {
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
@@ -140,13 +140,14 @@ public final class RatisProperties {
      * Sizes and counts that control log segments, snapshots and purging. Tests of snapshots use small values.
      *
      * @param segmentSize the size of a log segment; smaller files are easier to repair and copy
-     * @param preallocated the step in which a segment grows; each step writes zeroes and causes a latency spike
-     * @param snapshotEvery the number of entries between snapshots; keeps the replay at start short
+     * @param preallocated the increment by which a segment grows; each increment writes zeroes and causes a latency
+     *     spike
+     * @param snapshotEvery the number of entries between snapshots; keeps the replay at startup short
      * @param purgeGap the smallest number of entries to purge at a time
-     * @param purgeKept the number of entries to keep although a snapshot contains them, for members that were away for
-     *     hours
-     * @param purgeBeyondSlowest whether to purge entries that a slow or absent member still lacks; it then needs a
-     *     snapshot. Otherwise the logs of all other members would grow for as long as it is away
+     * @param purgeKept the number of entries to keep although a snapshot contains them, for members that were
+     *     unreachable for hours
+     * @param purgeBeyondSlowest whether to purge entries that a slow or unreachable member still lacks; it then needs a
+     *     snapshot. Otherwise the logs of all other members would grow for as long as it is unreachable
      */
     public record RatisTuning(
             SizeInBytes segmentSize,

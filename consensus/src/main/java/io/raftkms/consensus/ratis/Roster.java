@@ -9,24 +9,25 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
- * Who may call this member.
+ * Decides who may call this member.
  *
  * <table>
- * <caption>By the newest membership in this member's log</caption>
- * <tr><th>caller<th>Raft's messages, status<th>Sign
- * <tr><td>voter<td>yes<td>yes
- * <tr><td>witness, or listener<td>yes<td>no
- * <tr><td>not a member, but was one before<td>no<td>no
- * <tr><td>not a member, but configured in raftkms.toml, or admitted<td>yes<td>no
- * <tr><td>anybody else<td>no<td>no
+ *   <caption>Permissions, based on the newest membership in this member's log</caption>
+ *   <tr><th>caller<th>Raft's messages, status<th>Sign
+ *   <tr><td>voter<td>yes<td>yes
+ *   <tr><td>witness, or listener<td>yes<td>no
+ *   <tr><td>not a member, but was one before<td>no<td>no
+ *   <tr><td>not a member, but configured in raftkms.toml, or admitted<td>yes<td>no
+ *   <tr><td>anybody else<td>no<td>no
  * </table>
  *
- * Relays have two methods of their own, which nobody else may call, and may call nothing else.
+ * <p>Relays have two methods of their own. Only relays may call those methods, and relays may call no others.
  *
- * A configured member that is not in the log (yet) may call because this member's log may be outdated: the others may
- * have added the caller while this member was away, and elected it leader. So may a member that others have named since
- * ({@code ClusterMember.admit}). Raft itself accepts messages from any sender. It stays safe because majorities are
- * counted by the membership in the log: decision 0004.
+ * <p>A configured member may call even if it is not in the log yet, because this member's log may be outdated. The
+ * others may have added the caller while this member was unreachable, and elected it leader. The same applies to a
+ * member that was admitted because other members reported it ({@code ClusterMember.acceptMessagesFrom}). Raft itself
+ * accepts messages from any sender. It stays safe because majorities are counted using the membership in the log
+ * (decision 0004).
  */
 public final class Roster {
     private final GroupConfiguration configured;
@@ -37,7 +38,7 @@ public final class Roster {
 
     /**
      * @param configured the members in raftkms.toml
-     * @param group the newest membership in this member's log; without members while the log is not open
+     * @param group the newest membership in this member's log; it has no members while the log is not open
      */
     public Roster(GroupConfiguration configured, Supplier<GroupConfiguration> group) {
         this.configured = configured;
@@ -45,7 +46,7 @@ public final class Roster {
     }
 
     /**
-     * True if the caller may send Raft messages and status requests. Asked for every call, because the membership may
+     * True if the caller may send Raft messages and status requests. Checked for every call, because the membership may
      * change while a connection is open.
      */
     boolean mayCall(MemberId caller) {
@@ -69,7 +70,7 @@ public final class Roster {
         return now.settled() ? OptionalLong.of(now.index()) : OptionalLong.empty();
     }
 
-    /** See {@code ClusterMember.admit}. */
+    /** See {@code ClusterMember.acceptMessagesFrom}. */
     public void acceptMessagesFrom(Set<MemberId> members) {
         admitted.addAll(members);
     }

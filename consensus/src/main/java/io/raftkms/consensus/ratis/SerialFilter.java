@@ -4,8 +4,9 @@ import java.io.ObjectInputFilter;
 import java.util.Set;
 
 /**
- * Restricts which classes Java deserialization may create in this JVM. Only Ratis uses it, to send exceptions. Allowed
- * are throwables of Ratis, of the JDK and of Ratis' gRPC, and the classes that throwables consist of.
+ * Restricts which classes Java deserialization may create in this JVM. Only Ratis uses Java serialization, to send
+ * exceptions. The filter allows throwables from the JDK, Ratis and Ratis's copy of gRPC, and the classes that
+ * throwables are built from.
  */
 public final class SerialFilter implements ObjectInputFilter {
     private static final long MAX_DEPTH = 20;

@@ -16,8 +16,8 @@ public final class SettingAssertions {
     private SettingAssertions() {}
 
     /**
-     * @throws MemberFaultException {@link MessageCode#SETTING_UNSAFE}, if a setting is wrong; the message names
-     *     every one of them
+     * @throws MemberFaultException {@link MessageCode#SETTING_UNSAFE}, if a setting is wrong; the message lists all
+     *     wrong settings
      */
     public static void check(RaftProperties properties, Iterable<RaftPeer> peers) throws MemberFaultException {
         List<String> wrong = new ArrayList<>();

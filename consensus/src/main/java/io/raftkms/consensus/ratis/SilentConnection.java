@@ -16,8 +16,8 @@ import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
 import org.apache.ratis.util.NettyUtils;
 
 /**
- * Puts a {@link Cable} into each connection to one of this member's ports, for Ratis' copy of Netty. It sits below TLS,
- * so a silence holds for every call, handshake and ping.
+ * A handler for Ratis's copy of Netty that attaches a {@link Cable} to each incoming connection. It sits below TLS, so
+ * a silence applies to every call, handshake and ping.
  */
 public final class SilentConnection extends ChannelDuplexHandler {
     private final Silence silence;

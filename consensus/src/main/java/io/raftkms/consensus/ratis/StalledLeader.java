@@ -7,21 +7,22 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that only this leader's disk holds up the cluster. Ratis commits an entry only when the leader has it on
- * disk, and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
+ * Detects that the leader's own disk is the only thing blocking the cluster. Ratis commits an entry only when the
+ * leader has it on disk, and a leader whose disk hangs still sends heartbeats, so no other member stands for election.
  *
- * <p>A stalled leader gives up by doing nothing: it sends no heartbeats, does not stand for election, and reports that
- * it hears no leader, which makes its links leave the validator nodes to other members. The others then elect a leader
- * as if this one had died. That needs no disk, no lock and no answer from anybody. It is safe because it only loses
- * messages.
+ * <p>A stalled leader gives up leadership passively: it sends no heartbeats, does not stand for election, and reports
+ * that there is no leader. That report makes its links release the validator nodes to other members. The others then
+ * elect a leader as if this member had died. That needs no disk, no lock and no answer from another member. It is safe
+ * because it only drops messages.
  *
  * <table>
  *   <caption>When a stall begins and ends</caption>
- *   <tr><td>for {@link #LIMIT}, this member has applied nothing because of its disk, although a majority of the voters
- *       without it wrote the next entry quickly<td>the stall begins
- *   <tr><td>the other disks are slow too, or the other members are no majority<td>nothing: an election would not help
- *   <tr><td>this member applies an entry, or its disk has done everything that it was asked<td>the stall ends. The
- *       member leads on if nobody was elected meanwhile
+ *   <tr><td>for {@link #LIMIT}, this member has applied nothing because of its disk, although followers that form a
+ *       majority of the voters wrote the next entry quickly<td>the stall begins
+ *   <tr><td>the other disks are slow too, or the other members do not form a majority<td>nothing: an election would
+ *       not help
+ *   <tr><td>this member applies an entry, or its disk has completed all pending writes<td>the stall ends. The member
+ *       remains the leader if no other member was elected in the meantime
  * </table>
  *
  * <p>{@link #run} needs a thread on which nothing waits for the disk.
@@ -29,10 +30,15 @@ import org.slf4j.LoggerFactory;
 public final class StalledLeader implements Runnable {
     public static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
 
-    /** With an election, a vote is then signed well before the validator node gives up after 5 s. */
+    /**
+     * How long the leader waits for its disk. Even with the election that follows, a vote is signed well before the
+     * validator node gives up after 5 s.
+     */
     static final Duration LIMIT = Duration.ofSeconds(1);
 
-    /** A longer time between two checks means that the whole process stood still, which says nothing about the disk. */
+    /**
+     * A longer time between two checks means that the whole process was suspended, which says nothing about the disk.
+     */
     private static final Duration LONGEST_STEP = Duration.ofMillis(250);
 
     private static final Logger LOG = LoggerFactory.getLogger(StalledLeader.class);
@@ -48,11 +54,14 @@ public final class StalledLeader implements Runnable {
     /**
      * Log indexes of this member.
      *
-     * @param quickOthers on a leader, the highest entry that a majority of the voters without it has written quickly;
-     *     otherwise -1. May also be -1 if that entry is applied
+     * @param quickOthers on a leader, the highest entry that followers forming a majority of the voters have written
+     *     quickly; otherwise -1. May also be -1 if that entry is applied
      */
     public record Progress(long quickOthers, long fsynced, long committed, long applied) {
-        /** Whether the next entry is not fsynced, or is committed but not applied: applying writes a file too. */
+        /**
+         * Whether the next entry is not fsynced, or is committed but not applied. Applying an entry also writes to a
+         * file.
+         */
         private boolean waitsForDisk() {
             return fsynced <= applied || committed > applied;
         }
@@ -60,7 +69,7 @@ public final class StalledLeader implements Runnable {
 
     /**
      * @param progress must take no lock
-     * @param changed runs when a stall begins or ends; must return at once
+     * @param changed runs when a stall begins or ends; must return immediately
      * @param nanoTime a monotonic clock
      */
     public StalledLeader(Supplier<Progress> progress, Runnable changed, LongSupplier nanoTime) {
@@ -73,7 +82,7 @@ public final class StalledLeader implements Runnable {
         return waitedNanos >= LIMIT.toNanos();
     }
 
-    /** How long the next entry has waited for this disk alone; zero if it does not. */
+    /** How long the next entry has been waiting only for this member's disk; zero if it is not waiting. */
     public Duration waited() {
         return Duration.ofNanos(waitedNanos);
     }
@@ -84,7 +93,7 @@ public final class StalledLeader implements Runnable {
         long nanos = nanoTime.getAsLong();
         boolean before = isStalled();
         boolean moved = now.applied() != applied;
-        // A member that has given up soon leads no more, and then knows nothing of the others.
+        // A stalled member soon stops being the leader, and then no longer knows the other members' progress.
         boolean waits = now.waitsForDisk() && (now.quickOthers() > now.applied() || (before && !moved));
         waitedNanos =
                 waits && waiting && !moved ? waitedNanos + Math.min(nanos - checkedNanos, LONGEST_STEP.toNanos()) : 0;

@@ -6,11 +6,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
-/** Remembers since when this member's vote requests could not reach a voter. */
+/** Tracks how long each voter has been unreachable for this member's Raft vote requests. */
 public final class UnreachableVoters {
     /**
-     * Failures within this time belong to one election. Longer than a pre-vote and a vote take, shorter than gRPC's
-     * first pause.
+     * Failures within this time belong to one election. It is longer than a pre-vote plus a Raft vote, and shorter than
+     * gRPC's first reconnect delay.
      */
     static final Duration SAME_ELECTION = Duration.ofMillis(500);
 
@@ -22,7 +22,7 @@ public final class UnreachableVoters {
         this.nanoTime = nanoTime;
     }
 
-    /** Called when a voter answered or became leader. If it cannot be reached later, it went away after this. */
+    /** Called when a voter answered or became leader. A later failure then counts as a new outage. */
     public void markReachable(RaftPeerId voter) {
         since.remove(voter);
     }

@@ -5,12 +5,12 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Gives a candidate that has this member's vote time to become leader. Applies only until a leader has committed an
- * entry for the first time since this member's start. Members that have just started need longer for their first
- * entry than an election timeout. In that time a second candidate would win its pre-vote and end the first
- * candidate's term, a third one would end the second's, and so on.
+ * Gives a candidate time to become leader after it has received this member's Raft vote. Applies only until a leader
+ * has committed an entry for the first time since this member's start. Members that have just started need more than
+ * one election timeout to commit their first entry. In that time a second candidate would win its pre-vote and end the
+ * first candidate's term, a third one would end the second's, and so on.
  *
- * <p>It refuses only pre-votes, which promise nothing. Real votes follow the normal rules of Raft.
+ * <p>This class refuses only pre-votes, which promise nothing. Real votes follow the normal rules of Raft.
  */
 public final class VoteGracePeriod {
     private final long patience;
@@ -21,7 +21,7 @@ public final class VoteGracePeriod {
     private record Vote(RaftPeerId candidate, long term, long at) {}
 
     /**
-     * @param patience how long a candidate has, from the moment it gets the vote
+     * @param patience the length of the grace period, starting when the candidate receives the Raft vote
      * @param nanoTime the clock, like {@link System#nanoTime}
      */
     public VoteGracePeriod(Duration patience, LongSupplier nanoTime) {
@@ -30,7 +30,7 @@ public final class VoteGracePeriod {
     }
 
     /**
-     * Called when a candidate requests this member's vote, or when this member votes for itself. Only the first
+     * Called when a candidate requests this member's Raft vote, or when this member votes for itself. Only the first
      * candidate of a term counts, as for the vote itself.
      */
     public synchronized void voted(RaftPeerId candidate, long term) {

@@ -1,51 +1,51 @@
 /**
- * What stands around Apache Ratis: the Raft port and its checks, the appender to the followers, memberships, settings,
- * snapshots and the state machine. Only {@code consensus.cluster} comes in.
+ * The integration with Apache Ratis: the Raft port and its checks, the appender to the followers, memberships,
+ * settings, snapshots and the state machine. {@code consensus.cluster} assembles these parts, and
+ * {@code consensus.peer} shares the classes for ports and callers.
  *
- * <p>Some of it guards against Ratis 3.3 itself. The list below is complete: what each guard prevents, and which change
- * of Ratis would make it superfluous. Class names without a package are those of {@code ratis-server}. Guards that use
- * private members, thread names or stack frames of Ratis are marked with *; they have to be checked with every new
- * version.
+ * <p>Some classes guard against the behavior of Ratis 3.3 itself. The tables below list every guard, the problem that
+ * it prevents, and the change in Ratis that would make it unnecessary. Class names without a package belong to
+ * {@code ratis-server}. Guards that use private members, thread names or stack frames of Ratis are marked with *; they
+ * have to be checked with every new version of Ratis.
  *
  * <table>
- *   <caption>Votes</caption>
+ *   <caption>Raft votes</caption>
  *   <tr><th>guard<th>what Ratis 3.3 does<th>what would replace the guard
  *   <tr><td>{@code MemberThreads.otherElectionWrites} *: names of the threads of {@code LeaderElection}, stack frames
- *       {@code askForVotes} and {@code waitForResults}<td>{@code LeaderElection.askForVotes} writes the vote of a
- *       candidate for itself ({@code ServerState.initElection}) under the monitor of
- *       {@code LeaderElection.ServerInterface}, not of {@code RaftServerImpl}, and nobody waits for an election that
- *       was shut down. An old election can overwrite the vote file with an older vote<td>{@code initElection} runs
- *       under the monitor of {@code RaftServerImpl} and checks there that its election is the current one
+ *       {@code askForVotes} and {@code waitForResults}<td>{@code LeaderElection.askForVotes} writes a candidate's
+ *       vote for itself ({@code ServerState.initElection}) under the monitor of {@code LeaderElection.ServerInterface},
+ *       not of {@code RaftServerImpl}, and nothing waits for an election that was shut down. An old election can
+ *       overwrite the vote file with an older vote<td>{@code initElection} runs under the monitor of
+ *       {@code RaftServerImpl} and checks there that its election is the current one
  *   <tr><td>{@code VoteDirectoryFsync} (consensus.storage), {@code DurableVoteRpc}
  *       <td>{@code AtomicFileOutputStream.close}, with which {@code RaftStorageMetadataFileImpl} writes term and vote,
- *       renames the file without an fsync of its directory. After a power failure the older vote can be back
- *       <td>{@code close} forces the directory
+ *       renames the file without an fsync of its directory. After a power failure the older vote can reappear
+ *       <td>{@code close} fsyncs the directory
  *   <tr><td>{@code MemberThreads.isElectionRunning} *, {@code DivisionWatch}<td>if {@code LeaderElection.runImpl}
  *       ends with an exception, for example because the vote could not be written, the server stays a candidate without
  *       an election <td>the server becomes a follower again, or reports the failure to the state machine
  *   <tr><td>{@code GroupLog.MissedVoters} *: {@code RaftServerImpl.getState}, {@code ServerState.updateConfiguration}
  *       <td>{@code VoteContext.checkConf} refuses a candidate that is not in the voter's own configuration. If a voter
- *       was away while the candidate was added, and its vote is needed, nobody can be elected<td>the voter judges
- *       only term and log, as Raft has it: the candidate counts by its own configuration
+ *       was unreachable while the candidate was added, and its vote is needed, no leader can be elected<td>the voter
+ *       checks only the term and the log, as Raft specifies; the candidate counts votes using its own configuration
  *   <tr><td>{@code LeadershipTransfer.request} (consensus.cluster)<td>if the call to the successor has failed by the
  *       time {@code TransferLeadership.start} looks at it, or the successor has no appender, the request is answered
  *       but stays pending without a timeout. The leader refuses every write from then on<td>{@code start} clears the
  *       pending request
  *   <tr><td>{@code RaftConnections.whyNoCandidate}<td>if the successor refuses later than that,
  *       {@code TransferLeadership} refuses writes until its timeout<td>a refusal ends the transfer
- *   <tr><td>{@code RatisProperties.ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the
- *       longer timeout of the first election ends with the first vote or leader
- *       ({@code RaftServerImpl.setFirstElection}), before members that have just started can commit an entry<td>it
- *       ends with the first committed entry, or {@code raft.server.rpc.timeout.max} can be changed while the server
- *       runs
+ *   <tr><td>{@code ElectionTimeoutMax} *: field {@code DivisionPropertiesImpl.rpcTimeoutMax}<td>the longer timeout of
+ *       the first election ends with the first vote or leader ({@code RaftServerImpl.setFirstElection}), before members
+ *       that have just started can commit an entry<td>it ends with the first committed entry, or
+ *       {@code raft.server.rpc.timeout.max} can be changed while the server runs
  * </table>
  *
  * <table>
  *   <caption>Entries and memberships</caption>
  *   <tr><th>guard<th>what Ratis 3.3 does<th>what would replace the guard
- *   <tr><td>{@code RaftGate.CommitBoundInterceptor}<td>{@code ServerImplUtils.effectiveCommitIndex} takes 0 as the
+ *   <tr><td>{@code RaftGate.CommitBoundInterceptor}<td>{@code ServerImplUtils.effectiveCommitIndex} uses 0 as the
  *       previous index if a message names none, so a heartbeat commits an entry 0 that its leader may not have<td>it
- *       takes -1
+ *       uses -1
  *   <tr><td>{@code RaftGate.OneAtATimeInterceptor}<td>{@code RaftServerImpl.appendEntriesAsync} checks the term under
  *       its monitor and appends the entries after leaving it. A vote in between promises a log without them<td>the
  *       entries are handed to the log under the monitor
@@ -56,14 +56,14 @@
  *       outside the monitor
  *   <tr><td>{@code RaftGate.GroupInterceptor}, {@code KnownGroups}, {@code GroupLog.GroupRedelivery}
  *       <td>{@code SnapshotInstallationHandler.installSnapshotImpl} uses the configuration in a request even if it
- *       refuses the snapshot, also of an old term. {@code ServerState.updateConfiguration} drops every configuration
- *       from the first entry of a message on, even if the log has all of them;
- *       {@code RaftServerImpl.notifyTruncatedLogEntry} drops also the one that has just replaced a truncated entry
- *       <td>the configuration of a refused snapshot is ignored, and after each append the configuration is the newest
- *       one in the log
+ *       refuses the snapshot, and even if the request has an old term. {@code ServerState.updateConfiguration} drops
+ *       every configuration at or after the first entry of a message, even if the log has all of them;
+ *       {@code RaftServerImpl.notifyTruncatedLogEntry} also drops a configuration that has just replaced a truncated
+ *       entry<td>the configuration of a refused snapshot is ignored, and after each append the configuration is the
+ *       newest one in the log
  *   <tr><td>{@code GroupChanges} (consensus.cluster) adds a voter in one step and refuses changes while a listener is
- *       away<td>{@code LeaderStateImpl.checkStaging} marks only voters as caught up, so that each later change waits
- *       for every listener<td>listeners are marked as well
+ *       unreachable<td>{@code LeaderStateImpl.checkStaging} marks only voters as caught up, so that each later change
+ *       waits for every listener<td>listeners are marked as well
  * </table>
  *
  * <table>
@@ -71,7 +71,7 @@
  *   <tr><th>guard<th>what Ratis 3.3 does<th>what would replace the guard
  *   <tr><td>{@code LedgerStateMachine.pause}, {@code LedgerSnapshots.SnapshotFiles.forceInstalled}
  *       <td>{@code SnapshotManager} renames a received snapshot into place without an fsync, and the log is purged
- *       afterwards<td>it forces files and directories before the purge
+ *       afterward<td>it fsyncs files and directories before the purge
  *   <tr><td>{@code LedgerSnapshots.getLatestSnapshot}<td>{@code SimpleStateMachineStorage} lists the directory at
  *       every call until there is a snapshot, on a follower twice for each append<td>it remembers that there is none
  *   <tr><td>{@code RaftConnections.PeerChannels} *: the fields of type {@code ManagedChannel} in
@@ -83,13 +83,14 @@
  *   <tr><td>{@code InProcessSubmission} (consensus.cluster) calls the division itself
  *       <td>{@code RaftServer.submitClientRequestAsync} passes each request to another thread and waits for it
  *       <td>{@code RaftServer.Division} officially has this method
- *   <tr><td>{@code StalledLeader}<td>a leader commits nothing that its own disk lacks, and sends heartbeats however
- *       long that disk hangs<td>a leader commits what a majority has without it, or steps down
- *   <tr><td>{@code DivisionWatch}<td>after an error the group or its log is closed, and the process goes on<td>each
- *       such end is reported to the state machine
- *   <tr><td>{@code RunningRaft.neverExit} (consensus.cluster)<td>{@code GrpcServicesImpl} ends the process if its
- *       port cannot be bound, and {@code ExitUtils} replaces the handler of uncaught exceptions<td>the start throws
- *       an exception
+ *   <tr><td>{@code StalledLeader}<td>a leader commits only entries that are on its own disk, and keeps sending
+ *       heartbeats no matter how long that disk hangs<td>a leader commits entries that a majority of the voters holds
+ *       without counting the leader, or steps down
+ *   <tr><td>{@code DivisionWatch}<td>after an error the group or its log is closed, and the process keeps running
+ *       <td>each such closure is reported to the state machine
+ *   <tr><td>{@code RunningRaft.neverExit} (consensus.cluster)<td>{@code GrpcServicesImpl} terminates the process if
+ *       its port cannot be bound, and {@code ExitUtils} replaces the handler of uncaught exceptions<td>the start
+ *       throws an exception
  *   <tr><td>{@code SerialFilter}<td>exceptions travel between members by Java serialization<td>they travel as
  *       protobuf
  * </table>

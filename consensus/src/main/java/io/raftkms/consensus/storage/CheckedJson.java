@@ -75,8 +75,7 @@ public final class CheckedJson {
         private final ObjectNode node;
 
         /**
-         * @throws UnknownFormatException if the field {@code format} has another value than the one that this program
-         *     writes
+         * @throws UnknownFormatException if the field {@code format} differs from the value that this program writes
          */
         Fields(ObjectNode node, int format) throws DamagedFileException {
             this.node = node;
@@ -139,7 +138,7 @@ public final class CheckedJson {
         }
     }
 
-    /** A file exists but is not what this program wrote. The message states the reason, without the path. */
+    /** Thrown if a file exists but is not what this program wrote. The message states the reason, without the path. */
     public static class DamagedFileException extends Exception {
         private static final long serialVersionUID = 1L;
 
@@ -153,8 +152,8 @@ public final class CheckedJson {
     }
 
     /**
-     * A file is intact, but has a format that this program does not know. It is not damaged: the program that wrote it
-     * can read it, so the operator has to react differently than to damage.
+     * Thrown if a file is intact but has a format that this program does not support. The version that wrote the file
+     * can still read it, so the operator needs a different fix than for a damaged file.
      */
     static final class UnknownFormatException extends DamagedFileException {
         private static final long serialVersionUID = 1L;

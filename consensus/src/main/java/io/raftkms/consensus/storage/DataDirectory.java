@@ -43,7 +43,7 @@ public record DataDirectory(Path root) {
         return root.resolve("members.json");
     }
 
-    /** Ratis' storage directory: one directory per Raft group in it. */
+    /** Ratis's storage directory: one directory per Raft group in it. */
     public Path raft() {
         return root.resolve("raft");
     }
@@ -53,7 +53,10 @@ public record DataDirectory(Path root) {
         return root.resolve("watermark");
     }
 
-    /** Exists from the first start after a restore until the ledger distrusts its marks: see {@link RestoreMark}. */
+    /**
+     * Exists from the first start after a restore until all marks in the ledger have been made unconfirmed; see
+     * {@link RestoreMark}.
+     */
     public Path restored() {
         return root.resolve("restored");
     }
@@ -63,12 +66,12 @@ public record DataDirectory(Path root) {
         return root.resolve("guesses");
     }
 
-    /** The directory with the positions below which this member gives no new signature shares. */
+    /** The directory that records the positions below which this member produces no new signature shares. */
     public Path givenShares() {
         return root.resolve("given-shares");
     }
 
-    /** The directory that says which members got a share of each generation of a threshold key. */
+    /** The directory that records which members received a share of each generation of a threshold key. */
     public Path shareHolders() {
         return root.resolve("share-holders");
     }
@@ -77,12 +80,12 @@ public record DataDirectory(Path root) {
         return root.resolve("drained");
     }
 
-    /** The names of relays that may not ask for anything. */
     /** The definitions of chains and relays that this member has verified. */
     public Path definitions() {
         return root.resolve("definitions");
     }
 
+    /** The names of revoked relays, whose calls are refused. */
     public Path revokedRelays() {
         return root.resolve("revoked-relays");
     }
@@ -94,7 +97,7 @@ public record DataDirectory(Path root) {
     /**
      * Creates the directory with mode 0700 if it is missing; its parent must exist.
      *
-     * @throws IOException if it cannot be created, or a file has its name
+     * @throws IOException if it cannot be created, or a file with that name exists
      */
     public void create() throws IOException {
         if (!Files.isDirectory(root)) {
@@ -103,10 +106,10 @@ public record DataDirectory(Path root) {
     }
 
     /**
-     * Locks the directory for this process, until the lock is closed or the process ends.
+     * Locks the directory for this process, until the lock is closed or the process exits.
      *
-     * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_IN_USE} if another process has locked it, {@link
-     *     MessageCode#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
+     * @throws MemberFaultException {@link MessageCode#DATA_DIRECTORY_IN_USE} if another process has locked it,
+     *     {@link MessageCode#DATA_DIRECTORY_UNUSABLE} if it is missing or cannot be locked
      */
     public DataLock lock() throws MemberFaultException {
         if (!Files.isDirectory(root)) {
@@ -126,7 +129,7 @@ public record DataDirectory(Path root) {
         }
     }
 
-    /** An operating system lock on {@code data/lock}. Two processes on one data directory could sign twice. */
+    /** An operating system lock on {@code data/lock}. Two processes on one data directory could double-sign. */
     public static final class DataLock implements AutoCloseable {
         private final FileChannel channel;
 

@@ -16,13 +16,16 @@ import java.util.Locale;
  * also detects a read-only file system or a disk error on a member that has nothing else to write.
  */
 public final class DataSpace {
-    /** More files than a new log segment, a snapshot and a vote need together. */
+    /** More files than a new log segment, a snapshot and a Raft vote need together. */
     static final int FILES = 8;
 
     private static final byte[] CONTENT = new byte[512];
     private static final String PREFIX = ".probe-";
 
-    /** The system's messages for ENOSPC and EDQUOT. If messages are in another language, the free space decides. */
+    /**
+     * The system's messages for ENOSPC and EDQUOT. If messages are in another language, the amount of free space is
+     * used instead.
+     */
     private static final List<String> NO_SPACE = List.of("no space left", "quota exceeded");
 
     private static final long NOTHING = 64 * 1024;

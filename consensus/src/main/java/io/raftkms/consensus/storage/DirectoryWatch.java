@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks that the data directory is still in place. Raft would keep writing to deleted files, and fsyncs of them
- * would succeed, but everything acknowledged that way is lost when the process ends. The process therefore ends as
- * soon as a directory or the identity file is missing or replaced, for example after an unmount.
+ * Checks that the data directory is still in place. Raft would keep writing to deleted files, and fsyncs of them would
+ * succeed, but everything acknowledged that way is lost when the process exits. The process therefore exits as soon as
+ * a directory or the identity file is missing or replaced, for example after an unmount.
  */
 public final class DirectoryWatch implements Runnable {
     private final Map<Path, Object> keys;

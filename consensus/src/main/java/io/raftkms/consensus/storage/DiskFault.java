@@ -12,7 +12,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** Maps an {@link IOException} on a file in the data directory to a fault. This process never retries after one. */
+/**
+ * Maps an {@link IOException} on a file in the data directory to a fault. This process never retries after such a
+ * failure.
+ */
 public final class DiskFault {
     /** The message for EMFILE and ENFILE. Java keeps only the text of a system error, not its number. */
     private static final String NO_DESCRIPTOR = "too many open files";
@@ -57,9 +60,9 @@ public final class DiskFault {
     }
 
     /**
-     * Ends the process after a failure during operation, because the content of the disk is unknown after a failed
-     * write or fsync. Reports a missing directory with the same text as {@link DirectoryWatch}, because either class
-     * may detect it first.
+     * Terminates the process after a failure during operation, because the content of the disk is unknown after a
+     * failed write or fsync. Reports a missing directory with the same text as {@link DirectoryWatch}, because either
+     * class may detect it first.
      */
     static IllegalStateException halt(FailStop failStop, Path file, Throwable cause) {
         boolean gone = cause instanceof NoSuchFileException && Files.notExists(file.getParent());
@@ -98,7 +101,10 @@ public final class DiskFault {
 
     /** Instructions for operators, appended to the message when a member refuses its own files. */
     static final class Remedy {
-        /** A member whose files cannot be trusted must never run again, because it could vote or sign twice. */
+        /**
+         * A member whose files cannot be trusted must never run again, because it could cast two Raft votes in one term
+         * or double-sign.
+         */
         static final String REPLACE =
                 "Replace the member with a new one, which starts with an empty data directory and catches up from the"
                         + " others. Do not restore or delete single files.";

@@ -21,7 +21,7 @@ import java.nio.file.attribute.PosixFilePermissions;
  * the old or the new file, never a mixture. After any {@link IOException} the content of the disk is unknown.
  *
  * <p>Files are written through streams, not channels. An interrupt would close a channel in the middle of a write,
- * which would look like a disk failure although somebody only asked the thread to stop.
+ * which would look like a disk failure even though the thread was only asked to stop.
  */
 public final class DurableFiles {
     /** A prefix and not a suffix, because Ratis would read {@code log_inprogress_7.anything} as a segment. */
@@ -35,7 +35,8 @@ public final class DurableFiles {
     }
 
     /**
-     * As {@link #replace}, but the old file can return until {@link #forceDirectory}, which several files can share.
+     * Like {@link #replace}, but a power failure can bring the old file back until {@link #forceDirectory} is called.
+     * This lets several files share one fsync of the directory.
      */
     public static void replaceUnforced(Path file, byte[] content) throws IOException {
         Path temporary = temporary(file);
@@ -49,7 +50,7 @@ public final class DurableFiles {
     /**
      * Creates a file that must not exist yet.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if it exists; it is not changed then
+     * @throws java.nio.file.FileAlreadyExistsException if the file exists; it is left unchanged
      */
     public static void create(Path file, byte[] content) throws IOException {
         Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
@@ -62,7 +63,7 @@ public final class DurableFiles {
     }
 
     /**
-     * Replaces the file with a durable copy of itself, so that the disk afterwards has the content that the page cache
+     * Replaces the file with a durable copy of itself, so that the disk afterward has the content that the page cache
      * shows. A plain fsync does not achieve this if an earlier fsync failed, because Linux then marks the pages clean.
      */
     public static void rewrite(Path file) throws IOException {
@@ -80,7 +81,7 @@ public final class DurableFiles {
     }
 
     /**
-     * Creates a temporary hard link to a file. The link keeps pointing to this file even if another one replaces the
+     * Creates a temporary hard link to a file. The link keeps pointing to this file even if a different file takes the
      * original name.
      *
      * @param name the name that {@link #putLink} will give it later; determines the temporary name

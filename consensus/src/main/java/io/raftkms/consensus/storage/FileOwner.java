@@ -7,9 +7,8 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /**
- * Leaves to other users what is theirs. Root may run a command, or a member, on the home of the user whose service
- * runs there otherwise. If root owned the new files, the service could not read them, and the member would not
- * start again.
+ * Preserves file ownership when running as root. Root may run a command or a member in a home directory that belongs to
+ * the service user. If root owned the new files, the service could not read them, and the member would fail to start.
  */
 public final class FileOwner {
     private static final int ROOT = 0;
@@ -17,8 +16,8 @@ public final class FileOwner {
     private FileOwner() {}
 
     /**
-     * Gives a file that root has just made to the owner of its directory. Does nothing for other users, in
-     * directories of root, and where root must not change owners, as in some containers.
+     * Changes the owner of a file that root has just created to the owner of its directory. Does nothing if the file is
+     * not owned by root, if the directory is owned by root, or if root may not change ownership, as in some containers.
      */
     public static void copyFromDirectory(Path created) {
         try {
@@ -29,11 +28,14 @@ public final class FileOwner {
                 Files.setAttribute(created, "unix:uid", owner, LinkOption.NOFOLLOW_LINKS);
             }
         } catch (IOException | UnsupportedOperationException | IllegalArgumentException stays) {
-            return; // the file is good, whoever owns it
+            return; // the file is valid regardless of its owner
         }
     }
 
-    /** The same for all files in a directory, for those that other code makes, and for the directory itself. */
+    /**
+     * Applies {@link #copyFromDirectory} to a directory and everything in it. Use this for files that other code
+     * creates.
+     */
     public static void copyFromDirectoryRecursively(Path directory) throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             files.forEach(FileOwner::copyFromDirectory);

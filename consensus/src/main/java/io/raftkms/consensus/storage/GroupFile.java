@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * it only logs that and continues with the configured members. After a change of membership these are the wrong
  * members, and a majority of them could commit entries.
  *
- * <p>The last durable version of the file has a second name, a hard link that Ratis does not know, because Ratis
+ * <p>The last durable version of the file has a second name, a hard link that Ratis does not know about, because Ratis
  * replaces the file with an empty one when a write fails (decision 0009).
  */
 public final class GroupFile {
@@ -45,7 +45,7 @@ public final class GroupFile {
     /**
      * Makes sure that this membership or a later one is durable in the file when this method returns. Ratis only logs a
      * failed write, and never fsyncs the directory. If the file has an older membership, this method replaces it:
-     * either Ratis' write failed, or an entry applied at the same time replaced the newer file.
+     * either Ratis's write failed, or an entry applied at the same time replaced the newer file.
      */
     public void require(LogEntryProto group) throws IOException {
         if (indexIn(file) >= group.getIndex()) {
@@ -58,8 +58,8 @@ public final class GroupFile {
     }
 
     /**
-     * Gives the file its second name. Ratis may replace the file at any moment, so this checks the content through a
-     * temporary link first.
+     * Creates the file's second name (the hard link). Ratis may replace the file at any moment, so this checks the
+     * content through a temporary link first.
      */
     private void keep(LogEntryProto group) throws IOException {
         try {
@@ -89,9 +89,9 @@ public final class GroupFile {
 
     /**
      * Replaces an empty file with the last durable version, as if the failed write had never been attempted. This is
-     * correct only if the log contains the membership that was to be written: this member applied it from its own log,
-     * after the newest snapshot. Otherwise the empty file stays and {@link #check} refuses it, because the lost
-     * membership may have come with a snapshot and is then unknown here.
+     * correct only if the log contains the membership that was to be written, which means that this member applied it
+     * from its own log, after the newest snapshot. Otherwise the empty file stays and {@link #check} refuses it,
+     * because the lost membership may have come with a snapshot and is then unknown here.
      *
      * @param applied the last entry that this member is known to have applied; a later snapshot came from another
      *     member

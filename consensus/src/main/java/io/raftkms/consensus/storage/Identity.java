@@ -13,10 +13,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
- * The identity of a member, from {@code identity.json}. The file is written once when the member is created, read by
+ * The identity of a member, from {@code identity.json}. The file is written once when the member is created, read at
  * every start and never changed.
  *
- * @param clusterId 1-64 printable ASCII characters without blanks
+ * @param clusterId 1-64 printable ASCII characters without spaces
  * @param joins whether the member was created to join a running cluster; it is then never one of the members that form
  *     the cluster
  */
@@ -37,7 +37,7 @@ public record Identity(String clusterId, MemberId member, boolean joins) {
     /**
      * Writes the identity of a new member and makes it durable.
      *
-     * @throws java.nio.file.FileAlreadyExistsException if there is already one; it is not changed then
+     * @throws java.nio.file.FileAlreadyExistsException if an identity file already exists; it is left unchanged
      */
     public void create(DataDirectory directory) throws IOException {
         DurableFiles.create(directory.identity(), encode());

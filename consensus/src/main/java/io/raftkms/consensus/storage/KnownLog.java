@@ -29,7 +29,8 @@ public final class KnownLog {
     }
 
     /**
-     * Requires that an entry, or a snapshot that ends with it, can belong to the log that this member had.
+     * Checks that an entry, or a snapshot that ends at that entry, is consistent with the log that this member applied
+     * earlier.
      *
      * @throws MemberFaultException {@link MessageCode#WATERMARK_REGRESSION}
      */

@@ -137,8 +137,8 @@ public record LogInspection(Path directory, Optional<Long> holder, List<Segment>
     public record Known(MemberId id, HostPort raftPort, HostPort peerPort) {}
 
     /**
-     * The members of the newest membership, including listeners; during a change, also those of the previous one. Empty
-     * before the first election. Skips unreadable files, because other checks report them.
+     * The members of the newest membership, including listeners; during a change, also the members of the previous
+     * membership. Empty before the first election. Skips unreadable files, because other checks report them.
      *
      * @param data a member's data directory, or a copy
      */

@@ -5,8 +5,8 @@ import org.apache.ratis.server.protocol.TermIndex;
 /**
  * The position of an entry in the Raft log.
  *
- * @param term the term of the leader that appended it, from 0
- * @param index its index in the log, from 0
+ * @param term the term of the leader that appended it, starting at 0
+ * @param index its index in the log, starting at 0
  */
 public record LogPosition(long term, long index) implements Comparable<LogPosition> {
     public LogPosition {
@@ -15,7 +15,7 @@ public record LogPosition(long term, long index) implements Comparable<LogPositi
         }
     }
 
-    /** Converts Ratis' equivalent of this class. */
+    /** Converts Ratis's equivalent of this class. */
     public static LogPosition of(TermIndex termIndex) {
         return new LogPosition(termIndex.getTerm(), termIndex.getIndex());
     }

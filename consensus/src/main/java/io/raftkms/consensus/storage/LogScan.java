@@ -42,7 +42,7 @@ import org.apache.ratis.util.SizeInBytes;
  *
  * @param lastEntry the last entry of the log; empty if there is none
  * @param snapshot the last entry of the newest snapshot; empty if there is none
- * @param voteTerm the term in the vote file; 0 before the first vote
+ * @param voteTerm the term in the Raft vote file; 0 before the first vote
  * @param terms the terms of the requested entries that are in the log, by index
  */
 public record LogScan(
@@ -250,9 +250,9 @@ public record LogScan(
     }
 
     /**
-     * Reads one log segment with Ratis' own reader, which changes nothing, and also detects damage that this reader
+     * Reads one log segment with Ratis's own reader, which changes nothing, and also detects damage that this reader
      * accepts: a record cut off by the end of the file, a wrong first index, a decreasing term. A cut-off record is
-     * refused, because nobody can tell whether it was never durable, or was durable and damaged later.
+     * refused, because it is impossible to tell whether it was never durable, or was durable and damaged later.
      */
     static final class SegmentScan {
         /** {@code RaftLog1} at the head of each segment. */
@@ -273,7 +273,8 @@ public record LogScan(
         }
 
         /**
-         * Passes every entry to the consumer, also those before a damaged place.
+         * Passes every entry to the consumer. If the segment is damaged, the entries before the damage are still
+         * passed.
          *
          * @return the last entry; empty if the segment is open and has none
          * @throws MemberFaultException {@link MessageCode#RAFT_LOG_DAMAGED}, {@link MessageCode#RAFT_LOG_TORN}

@@ -4,7 +4,7 @@ package io.raftkms.consensus.storage;
 public enum MarkChangeKind {
     /** A reservation, which always raises the mark. */
     RESERVE,
-    /** The first mark of a key, of which there is no record yet. */
+    /** The first mark of a key that has no record yet. */
     ENROL,
     /** An operator's command that sets the mark of an enrolled key: raise, lower, seal, unseal. */
     SET

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
  * @param runRecord must be notified of every applied entry
  * @param raftData the content of Raft's directory before Raft started
  * @param current {@code raft/GROUP-UUID/current}
- * @param known the entries that the member applied before this start. Until it has applied all of them again and
+ * @param known the entries that the member applied before this start. Until it has replayed all of them and
  *     {@link Watermark#verifyCovers} returns true, it submits nothing and is not a ready leader
  */
 public record MemberStore(
@@ -34,7 +34,7 @@ public record MemberStore(
     }
 
     /**
-     * Makes votes durable, for {@code DurableVoteRpc} and the state machine.
+     * Makes Raft votes durable, for {@code DurableVoteRpc} and the state machine.
      *
      * @param otherElectionWrites see {@link VoteDirectoryFsync}
      */

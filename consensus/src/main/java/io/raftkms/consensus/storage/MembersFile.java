@@ -20,11 +20,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The membership that a member saved for its next start, in {@code members.json}, because it differed from
- * raftkms.toml. The log has it too, but Raft starts only after the other members have allowed it, and a start has to
- * know whom to ask.
+ * raftkms.toml. The log contains the membership too, but Raft starts only after the other members allow it, so a
+ * starting member needs another source for which members to ask.
  *
- * @param configured the members in raftkms.toml when this was saved. If they are others now, somebody has edited them
- *     since, and the saved membership no longer counts
+ * @param configured the members in raftkms.toml when this was saved. If raftkms.toml now lists different members, it
+ *     has been edited, and the saved membership is ignored
  */
 public record MembersFile(
         String clusterId,
@@ -44,8 +44,9 @@ public record MembersFile(
     }
 
     /**
-     * The saved membership, if it counts for this member and these tables of raftkms.toml. Empty also if the file
-     * cannot be used: a start then asks the members in raftkms.toml, as if nothing had been saved.
+     * Returns the saved membership if it belongs to this member and was saved for the given members of raftkms.toml.
+     * Returns empty otherwise, or if the file is unusable. The member then asks the members in raftkms.toml, as if
+     * nothing had been saved.
      */
     public static Optional<List<MemberSettings.Member>> read(
             DataDirectory directory, String clusterId, MemberId member, List<MemberSettings.Member> configured) {

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One member's record of another one. Its values never decrease, because data that was durable on a disk must still
+ * One member's record of another member. Its values never decrease, because data that was durable on a disk must still
  * be there later.
  *
  * @param firstStartId the id of the first start ever on the other member's data directory; a different id means a
@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
  * @param startNumber the number of the newest start that this member accepted
  * @param startId the id of that start
  * @param formed whether it reported that it is formed
- * @param listed whether a committed membership ever contained it, as voter or listener; if the current one does
- *     not, it was removed
- * @param voteTerm the highest term that it reported as durable in its vote file
- * @param forced the last entry, compared by term, then index, that it acknowledged or reported as durable; empty if
+ * @param listed whether a committed membership ever contained it, as voter or listener; if the current one does not, it
+ *     was removed
+ * @param voteTerm the highest term that it reported as durable in its Raft vote file
+ * @param forced the last entry (ordered by term, then index) that it acknowledged or reported as durable; empty if
  *     there is none
  */
 public record PeerRecord(
@@ -36,7 +36,7 @@ public record PeerRecord(
         }
     }
 
-    /** True if the text is 32 lower-case hex digits. */
+    /** True if the text is 32 lowercase hex digits. */
     public static boolean isStartId(String text) {
         return START_ID.matcher(text).matches();
     }

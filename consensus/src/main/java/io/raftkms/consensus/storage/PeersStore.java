@@ -7,9 +7,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
 
 /**
- * The records in {@code peers.json} of a running member: the current ones in memory, and the durable ones in the
- * file. The monitor is held while the file is written, so {@link #current} and {@link #update} do without it: a disk
- * that hangs must not stop their callers. A change may be applied more than once, and must have no other effect.
+ * A running member's peer records: the current version in memory, and the durable version in {@code peers.json}. The
+ * monitor is held while the file is written, so {@link #current} and {@link #update} do not take the monitor: a hung
+ * disk must not block their callers. A change function may be called more than once and must have no side effects.
  */
 public final class PeersStore implements AutoCloseable {
     private final DataDirectory directory;
@@ -27,7 +27,7 @@ public final class PeersStore implements AutoCloseable {
 
     /**
      * @param run the record of this start
-     * @param failStop ends the process after later failures
+     * @param failStop terminates the process after later failures
      * @throws MemberFaultException see {@link PeersFile#open}
      */
     public static PeersStore open(DataDirectory directory, RunRecord run, FailStop failStop)
@@ -46,14 +46,14 @@ public final class PeersStore implements AutoCloseable {
 
     /**
      * Applies a change that must not be lost. It is durable before {@link #current} shows it; otherwise the process
-     * ends.
+     * exits.
      */
     public synchronized void updateDurably(UnaryOperator<PeersFile> change) {
         write(change.apply(current()));
         update(change);
     }
 
-    /** Makes all changes durable. Must be called every second. Ends the process if it fails. */
+    /** Makes all changes durable. Must be called every second. Terminates the process if it fails. */
     public synchronized void force() {
         write(current());
     }

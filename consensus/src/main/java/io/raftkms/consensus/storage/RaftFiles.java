@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The files of one Raft group, found by the file names of Ratis 3.3.
  *
- * @param current {@code raft/GROUP-UUID/current}: log segments and the vote files; snapshots are in {@code sm} beside
- *     it
+ * @param current {@code raft/GROUP-UUID/current}: log segments and the Raft vote files; snapshots are in {@code sm}
+ *     next to it
  */
 record RaftFiles(Path current) {
     private static final Logger LOG = LoggerFactory.getLogger(RaftFiles.class);
@@ -53,7 +53,7 @@ record RaftFiles(Path current) {
         return current.resolve("raft-meta");
     }
 
-    /** The second name of the last durable vote file ({@link VoteNames}). */
+    /** The second name of the last durable Raft vote file ({@link VoteNames}). */
     Path forcedVoteFile() {
         return current.resolve("raft-meta.forced");
     }
@@ -115,9 +115,9 @@ record RaftFiles(Path current) {
     }
 
     /**
-     * Makes the files durable that Raft was writing when the previous process ended. Ratis assumes that every entry it
-     * reads is durable, but after a crash or a failed fsync an entry may exist only in the page cache. Closed segments
-     * were fsynced when they were closed.
+     * Durably rewrites the files that Raft was writing when the previous process exited. Ratis assumes that every entry
+     * it reads is durable, but after a crash or a failed fsync an entry may exist only in the page cache. Closed
+     * segments were fsynced when they were closed.
      */
     void rewrite() throws IOException {
         DurableFiles.deleteTemporaries(current);
@@ -127,7 +127,7 @@ record RaftFiles(Path current) {
                 DurableFiles.rewrite(segment.file());
             }
         }
-        // From the last durable vote if Ratis' file is empty or older.
+        // Use the last durable Raft vote if Ratis's file is empty or older.
         Path votes = VoteNames.selected(this);
         if (!votes.equals(voteFile())) {
             LOG.warn("{} is empty or stale; restored the last durable Raft vote", voteFile());
@@ -157,8 +157,8 @@ record RaftFiles(Path current) {
     }
 
     /**
-     * Gives the vote file that passed the checks its second name, so that it can be restored until the next vote is
-     * durable.
+     * Creates the second name (the hard link) for the Raft vote file that passed the checks, so that the file can be
+     * restored until the next vote is durable.
      */
     void keepVote() throws IOException {
         VoteNames names = new VoteNames(this, DurableFiles::link);

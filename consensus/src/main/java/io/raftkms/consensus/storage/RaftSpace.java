@@ -4,9 +4,9 @@ import java.io.File;
 import java.util.Optional;
 
 /**
- * The disk space that the files of Raft take.
+ * The disk space used by Raft's files.
  *
- * @param logBytes size of the log segments, with the space that Ratis allocates for the next entries
+ * @param logBytes size of the log segments, including the space that Ratis allocates for the next entries
  * @param snapshotBytes size of the snapshots and their checksum files
  */
 public record RaftSpace(long logBytes, long snapshotBytes) {
@@ -15,7 +15,7 @@ public record RaftSpace(long logBytes, long snapshotBytes) {
 
     private static final File[] NO_FILES = {};
 
-    /** Adds up the files of a member. A file that Ratis deletes meanwhile counts as empty. */
+    /** Adds up the sizes of a member's Raft files. A file that Ratis deletes meanwhile counts as empty. */
     public static RaftSpace of(DataDirectory data) {
         long log = 0;
         long snapshots = 0;

@@ -11,21 +11,24 @@ import java.time.temporal.ChronoUnit;
 import java.util.Map;
 
 /**
- * Notices that the data directory of a single member was put back from a backup, and remembers that in
- * {@code data/restored} until the ledger does. In a larger cluster, the other members notice it.
+ * Detects that the data directory of a single-member cluster was restored from a backup. The marker file
+ * {@code data/restored} records this until the ledger has recorded it. In a larger cluster, the other members detect a
+ * restore.
  *
- * <p>The member replaces {@code run.json} with a new file at each start, and within a second of each signature. So a
- * restore that undoes a signature has to write this file too. A file that the member wrote was created before it was
- * modified. After a restore it is the other way round: the file has the modification time of the backup, but it was
- * created by the restore, or, if it was overwritten, by the member after the backup. No tool can set the creation time,
- * and {@code chown}, {@code chmod} and {@code mv} change neither time. Nothing has to be recorded beforehand, so a
- * crash raises no alarm, and backups of older releases are noticed too.
+ * <p>The member replaces {@code run.json} with a new file at each start, and within a second of each signature. A
+ * restore that undoes a signature must therefore write this file too. When the member writes the file, its creation
+ * time is not later than its modification time. A restore reverses that order. The file gets the modification time from
+ * the backup, but it was created later: either by the restore or, if the restore overwrote it in place, by the member
+ * after the backup.
  *
- * <p>Where the file system or Java tells no creation time, the time of the last change of the inode counts instead. A
- * new owner or mode then looks like a restore.
+ * <p>No tool can set the creation time, and {@code chown}, {@code chmod} and {@code mv} change neither time. Nothing
+ * has to be recorded in advance, so a crash causes no false alarm, and backups from older releases are detected too.
+ *
+ * <p>If the file system or Java does not report creation times, the inode change time is used instead. A change of
+ * owner or mode then looks like a restore.
  */
 public final class RestoreMark {
-    /** The member's own rename changes the inode one fsync after the content. */
+    /** The tolerance for the member's own rename, which changes the inode one fsync after the content was written. */
     private static final Duration RENAMED_WITHIN = Duration.ofSeconds(2);
 
     private final DataDirectory directory;
@@ -44,20 +47,23 @@ public final class RestoreMark {
                     ((FileTime) times.get("ctime")).toInstant());
         }
 
-        /** @param directory has changed since it was created, so it shows whether creation times are known */
+        /**
+         * @param directory the times of the parent directory. It has been modified since its creation, so it shows
+         *     whether creation times are available
+         */
         boolean showRestore(Times directory) {
             if (directory.created.equals(directory.modified) || directory.created.equals(Instant.EPOCH)) {
                 return changed.isAfter(modified.plus(RENAMED_WITHIN));
             }
-            // Some file systems keep only the seconds of a modification.
+            // Some file systems store the modification time in whole seconds.
             return modified.isBefore(modified.getNano() == 0 ? created.truncatedTo(ChronoUnit.SECONDS) : created);
         }
     }
 
     /**
-     * Sets the mark if the directory was restored. Must run before a start replaces {@code run.json}.
+     * Creates the marker file if the directory was restored. Must run before startup replaces {@code run.json}.
      *
-     * @throws MemberFaultException if the mark cannot be written
+     * @throws MemberFaultException if the marker file cannot be written
      */
     public void setIfRestored() throws MemberFaultException {
         try {
@@ -69,7 +75,10 @@ public final class RestoreMark {
         }
     }
 
-    /** Whether the directory was restored, and the ledger does not know yet. Works whether the member runs or not. */
+    /**
+     * Whether the directory was restored and the ledger has not recorded that yet. Works whether or not the member is
+     * running.
+     */
     public boolean isSet() {
         return isRunRecordRestored() || Files.exists(directory.restored());
     }
@@ -79,12 +88,12 @@ public final class RestoreMark {
             return Times.of(directory.run())
                     .showRestore(Times.of(directory.run().getParent()));
         } catch (IOException unreadable) {
-            // There is none before the first start. Otherwise the start checks fail on it, and say why.
+            // run.json does not exist before the first start. The start checks report any other read error.
             return false;
         }
     }
 
-    /** Call it when every mark in the ledger is unconfirmed. */
+    /** Deletes the marker file. Call this once every mark in the ledger is unconfirmed. */
     public void clear() throws IOException {
         if (Files.deleteIfExists(directory.restored())) {
             DurableFiles.forceDirectory(directory.restored().getParent());

@@ -20,9 +20,9 @@ import java.util.Optional;
  * outdated Raft directory is detected.
  *
  * @param member the member that owns the record, so that a file copied from another member is detected
- * @param startNumber 1 for the first start, one more for each later one
- * @param startId 32 lower-case hex digits, drawn by each start; distinguishes two clones with the same start number
- * @param raftHeld true once Raft's directory has contained a vote, a log or a snapshot
+ * @param startNumber 1 for the first start, incremented at each later start
+ * @param startId 32 lowercase hex digits, generated at each start; distinguishes two clones with the same start number
+ * @param raftHeld true once Raft's directory has contained a Raft vote, a log or a snapshot
  * @param lastApplied the last applied entry of any kind, at most a second out of date
  * @param marks the number of keys in the watermark at that time
  */
@@ -56,7 +56,7 @@ public record RunRecord(
         return new RunRecord(member, startNumber, startId, holds, applied, keys);
     }
 
-    /** True if Raft's directory may not be empty. */
+    /** True if Raft's directory may contain data. */
     boolean raftMayExist() {
         return raftHeld || lastApplied.isPresent();
     }

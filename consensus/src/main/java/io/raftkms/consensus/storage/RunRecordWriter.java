@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Every second, makes the watermark durable, then run.json if it changed. The order ensures that run.json never
- * counts a mark that is not durable. The first failure of any kind ends the process, because the scheduler would
+ * Every second, makes the watermark durable, then run.json if it changed. The order ensures that run.json never counts
+ * a mark that is not durable. The first failure of any kind terminates the process, because the scheduler would
  * silently drop a task that failed.
  */
 public final class RunRecordWriter implements AutoCloseable {
@@ -68,7 +68,7 @@ public final class RunRecordWriter implements AutoCloseable {
         }
     }
 
-    /** Writes a last time, then stops. */
+    /** Writes one last time, then stops. */
     @Override
     public synchronized void close() {
         cancel();

@@ -18,13 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last {@link Guess} of each key from which this member has signed, in {@code data/guesses}. It is durable before
- * the signature leaves. So after a crash, it proves that nothing was signed from a later guess of the same run, if this
- * disk was neither restored nor copied. The file exists only on members that guess, and can be lost: then nothing is
- * proven.
+ * Records in {@code data/guesses} the last {@link Guess} that this member signed for each key. The record is durable
+ * before the signature is released. After a crash, it therefore proves that no later guess of the same run was signed,
+ * provided that the disk was neither restored nor copied. The file exists only on members that make guesses. Losing it
+ * is safe, but the proof is lost too.
  *
- * <p>It also has the last guess that was made. A backup from before a guess lacks its signature too, and this number
- * tells such a backup from the record of a run that never signed the guess.
+ * <p>The file also records the number of the last guess that was made. A backup taken before a guess does not record
+ * that guess's signature either. This number distinguishes such a backup from the record of a run that made the guess
+ * but never signed it.
  *
  * <pre>
  *   header: magic 8 "RKMSGUES", format 4, zeros 48, CRC-32C 4
@@ -39,16 +40,16 @@ public final class SignedGuesses implements AutoCloseable {
     private static final byte[] MAGIC = "RKMSGUES".getBytes(StandardCharsets.US_ASCII);
 
     private final Path path;
-    /** By the name of the key, in the order of the file. */
+    /** The records by key name, in file order. */
     private final Map<ByteBuffer, Last> last = new LinkedHashMap<>();
 
-    /** What earlier runs have left. */
+    /** The records left by earlier runs. */
     private final Map<ByteBuffer, Last> atStart;
 
     private Optional<RandomAccessFile> file = Optional.empty();
 
     /**
-     * @param number of the last guess that may be signed; 0 before the first signature of the run
+     * @param number the number of the last guess that may have been signed; 0 before the first signature of the run
      * @param made the number of the last guess that was made; 0 in the files of older releases
      */
     record Last(long run, long number, long made) {
@@ -79,7 +80,7 @@ public final class SignedGuesses implements AutoCloseable {
         }
     }
 
-    /** @throws IllegalArgumentException if the bytes are not such a file */
+    /** @throws IllegalArgumentException if the bytes are not a valid guesses file */
     static Map<ByteBuffer, Last> decode(byte[] bytes) {
         if (bytes.length % SLOT != 0 || !Arrays.equals(Arrays.copyOf(bytes, SLOT), header())) {
             throw new IllegalArgumentException("it is damaged or was written by a newer version");
@@ -103,7 +104,7 @@ public final class SignedGuesses implements AutoCloseable {
         put(key, new Last(guess.run(), before.number, Math.max(before.made, guess.number())));
     }
 
-    /** Records that a signature from this guess may leave. Durable when this returns. */
+    /** Records that a signature for this guess may be released. Durable when this returns. */
     public synchronized void signing(KeyId key, Guess guess) throws IOException {
         Last before = inRunOf(key, guess);
         if (before.isBefore(guess)) {
@@ -117,7 +118,8 @@ public final class SignedGuesses implements AutoCloseable {
     }
 
     /**
-     * Whether certainly nothing was signed from a guess of this member, if its disk was neither restored nor copied.
+     * Whether the file proves that one of this member's guesses was never signed, assuming that the disk was neither
+     * restored nor copied.
      */
     public synchronized boolean provesUnsigned(KeyId key, Guess guess) {
         Last known = last.get(name(key));
@@ -125,15 +127,18 @@ public final class SignedGuesses implements AutoCloseable {
     }
 
     /**
-     * Whether nothing was signed from a guess of an earlier run, even if this disk is a backup from before the guess.
-     * Never waits for the disk.
+     * Whether the file proves that a guess of an earlier run was never signed. A backup taken before the guess cannot
+     * produce a false proof. Never waits for the disk.
      */
     public boolean provesUnused(KeyId key, Guess guess) {
         Last known = atStart.get(name(key));
         return known != null && known.isBefore(guess) && guess.number() <= known.made;
     }
 
-    /** After a failed write nobody knows what the disk has, so the next one replaces the whole file. */
+    /**
+     * Writes a record. After a failed write the content of the disk is unknown, so the next write replaces the whole
+     * file.
+     */
     private void put(KeyId key, Last next) throws IOException {
         ByteBuffer name = name(key);
         int place = 1 + last.keySet().stream().toList().indexOf(name);
@@ -143,7 +148,8 @@ public final class SignedGuesses implements AutoCloseable {
             try {
                 open.seek((long) place * SLOT);
                 open.write(slot(name, next));
-                // Without the time of the change, which would take as long again. Nobody interrupts the writing thread.
+                // Do not fsync the modification time, which would double the cost. Using the channel is safe because
+                // the writing thread is never interrupted.
                 open.getChannel().force(false);
             } catch (IOException e) {
                 open.close();

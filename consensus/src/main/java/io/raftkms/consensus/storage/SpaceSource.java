@@ -9,7 +9,7 @@ public interface SpaceSource {
     /**
      * Checks the disk; may take as long as a write.
      *
-     * @throws MemberFaultException if the directory cannot be written for another reason than lack of space
+     * @throws MemberFaultException if the directory cannot be written for a reason other than lack of space
      */
     FreeSpace read() throws MemberFaultException;
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.random.RandomGenerator;
 
 /**
- * The first two steps of a start, before any port is open: check that this is the member's own data directory and that
+ * The first two steps of startup, before any port is open: check that this is the member's own data directory and that
  * nothing in it is missing.
  *
  * <ol>
@@ -32,10 +32,10 @@ import java.util.random.RandomGenerator;
  * @param clusterId as configured
  * @param self as configured
  * @param raftGroup name of this cluster's directory in {@code raft/}: the Raft group's UUID
- * @param maxRecordBytes Ratis' {@code raft.server.log.appender.buffer.byte-limit}: the longest log record
- * @param random draws the start id
+ * @param maxRecordBytes Ratis's {@code raft.server.log.appender.buffer.byte-limit}: the longest log record
+ * @param random generates the start id
  * @param scheduler makes run.json and the watermark durable every second; the caller shuts it down
- * @param failStop ends the process after failures that happen after the start
+ * @param failStop terminates the process after failures that happen after the start
  */
 public record StartChecks(
         DataDirectory directory,
@@ -77,8 +77,8 @@ public record StartChecks(
         Watermark watermark = Watermark.open(directory, identity, run, failStop);
         try {
             LogScan scan = scan(files, run, watermark);
-            // A member that joins a running cluster starts without a vote, so it never counts votes by a wrong
-            // membership.
+            // A member that joins a running cluster does not start as a voter, so it never counts Raft votes using the
+            // wrong membership.
             if (!identity.joins()) {
                 GroupFile.requireExists(files);
             }

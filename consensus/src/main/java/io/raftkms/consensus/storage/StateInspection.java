@@ -26,7 +26,7 @@ import java.util.Optional;
 
 /**
  * Reads the content of a data directory file by file, so that a damaged file does not hide the others. Writes nothing
- * and takes no lock, so it can inspect a running member; files that the member is just writing can then look torn.
+ * and takes no lock, so it can inspect a running member; files that the member is currently writing can then look torn.
  *
  * @param holder the process id of the member that runs on this directory, if the system reports it
  * @param peers the content of peers.json, as JSON
@@ -58,7 +58,7 @@ public record StateInspection(
     /** The files of one Raft group. */
     public record Group(String name, Found<Vote> vote, Found<SnapshotView> snapshot) {}
 
-    /** The content of the vote file. */
+    /** The content of the Raft vote file. */
     public record Vote(long term, String votedFor) {}
 
     /** The newest snapshot. */

@@ -18,19 +18,19 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 
 /**
- * Makes votes durable by fsyncing the directory of the vote file. Ratis fsyncs the content of the vote file and renames
- * it into place, but a rename is durable only after an fsync of the directory. Otherwise the older file could be back
- * after a power failure, and the member could vote twice in one term. The durable file also gets a second name, so that
- * it survives a failed write of Ratis ({@link VoteNames}).
+ * Makes Raft votes durable by fsyncing the directory of the vote file. Ratis fsyncs the content of the vote file and
+ * renames it into place, but a rename is durable only after an fsync of the directory. Otherwise the older file could
+ * reappear after a power failure, and the member could vote twice in one term. The durable file also gets a second name
+ * (a hard link), so that it survives a failed write by Ratis ({@link VoteNames}).
  *
  * <p>A vote may be sent only if the file with the second name contains it, and that name never goes back to an older
  * vote. Ratis holds a lock while it writes votes, except for a candidate's vote for itself. If two threads write at the
- * same time, one of them writes again, even if its vote is the older one: decision 0009.
+ * same time, one of them writes again, even if its vote is the older one (decision 0009).
  *
- * <p>{@code DurableVoteRpc} calls this class before it sends a vote. The state machine calls it from {@code
- * notifyLeaderChanged}, which Ratis invokes after writing the new term and before accepting the first entry of that
- * term. The term in the vote file is therefore never older than the log, which the start checks verify. This also
- * covers a cluster of one, which requests no votes.
+ * <p>{@code DurableVoteRpc} calls this class before it sends a vote. The state machine calls it from
+ * {@code notifyLeaderChanged}, which Ratis invokes after writing the new term and before accepting the first entry of
+ * that term. The term in the vote file is therefore never older than the log, which the start checks verify. This also
+ * covers a single-member cluster, which requests no votes.
  *
  * <p>A durable vote is not fsynced again. One election calls this class five times in a row, and on a busy disk each
  * fsync takes a tenth of a second.
@@ -65,7 +65,7 @@ public final class VoteDirectoryFsync {
     /**
      * @param current {@code raft/GROUP-UUID/current}; Ratis creates it, so it need not exist yet
      * @param self this member, whose votes the file contains
-     * @param otherElectionWrites whether another election of this member than the one of the calling thread may be
+     * @param otherElectionWrites whether an election on this member, other than the calling thread's election, may be
      *     writing its vote
      */
     public VoteDirectoryFsync(Path current, MemberId self, FailStop failStop, BooleanSupplier otherElectionWrites) {
@@ -89,8 +89,8 @@ public final class VoteDirectoryFsync {
 
     /**
      * Makes the vote file that Ratis has written durable, including the directories above it, which Ratis creates
-     * without an fsync. If that fails, the process ends; if {@link FailStop} returns (in tests), throws {@link
-     * IllegalStateException}.
+     * without an fsync. If that fails, the process exits; if {@link FailStop} returns (in tests), throws
+     * {@link IllegalStateException}.
      */
     public void force() {
         forcedTerm();
@@ -121,16 +121,16 @@ public final class VoteDirectoryFsync {
     }
 
     /**
-     * True if this vote may be sent: it is the newest promise of this member, it is durable, and no earlier election
-     * can still replace it with an older vote. Later elections only write newer votes.
+     * True if this Raft vote may be sent: it is the newest promise of this member, it is durable, and no earlier
+     * election can still replace it with an older vote. Later elections only write newer votes.
      */
     public boolean forceVote(long term, String votedFor) {
         return !otherElectionWrites.getAsBoolean() && forcedVote().equals(new VoteFile(term, votedFor));
     }
 
     /**
-     * Called when this member has been elected. Ends the process unless the vote file contains this member's vote for
-     * itself in that term. If it contained a vote for another member, this member would have voted twice.
+     * Called when this member has been elected. Terminates the process unless the vote file contains this member's vote
+     * for itself in that term. If it contained a vote for another member, this member would have voted twice.
      */
     public void forceOwnVote(long term, String self) {
         VoteFile written = forcedVote();
@@ -143,14 +143,16 @@ public final class VoteDirectoryFsync {
         }
     }
 
-    /** Makes the vote file durable and returns its term; 0 before the first vote. Ends the process if that fails. */
+    /**
+     * Makes the vote file durable and returns its term; 0 before the first vote. Terminates the process if that fails.
+     */
     public long forcedTerm() {
         return forcedVote().term();
     }
 
     /**
-     * The newest promise of this member. If Ratis has written a newer vote, this method makes it durable, and it
-     * becomes the promise.
+     * Returns this member's newest promise: its latest durable term and Raft vote. If Ratis has written a newer vote,
+     * this method makes it durable, and it becomes the promise.
      */
     private VoteFile forcedVote() {
         try {
@@ -180,7 +182,7 @@ public final class VoteDirectoryFsync {
     private synchronized VoteFile forceWritten() throws IOException, DamagedFileException {
         if (!begun) {
             begun = true;
-            // The start checks have made it durable.
+            // The start checks have already made this file durable.
             forced = names.lastPromisedVote().isPresent() ? written(files.forcedVoteFile()) : null;
         }
         Optional<VoteFile> covering = covering(written(files.voteFile()));
@@ -235,7 +237,7 @@ public final class VoteDirectoryFsync {
     }
 
     /**
-     * The vote file of Ratis, {@code raft-meta}. It is a properties file without a checksum, so only its form can be
+     * Ratis's Raft vote file, {@code raft-meta}. It is a properties file without a checksum, so only its syntax can be
      * checked.
      *
      * @param term the newest term that this member has seen
@@ -288,9 +290,9 @@ public final class VoteDirectoryFsync {
     }
 
     /**
-     * The two names of the vote file. Ratis replaces the file under the first name. The second name is a hard link,
-     * unknown to Ratis, to the last durable version. It is needed because a failed write of Ratis leaves an empty file
-     * under the first name: decision 0009.
+     * The two names of the Raft vote file. Ratis replaces the file under the first name. The second name is a hard
+     * link, unknown to Ratis, to the last durable version. It is needed because a failed write by Ratis leaves an empty
+     * file under the first name (decision 0009).
      */
     public static final class VoteNames {
         /** Creates a hard link to a file; tests replace it to simulate concurrent writes. */
@@ -312,8 +314,8 @@ public final class VoteDirectoryFsync {
         }
 
         /**
-         * Chooses the file that contains this member's promise. This is the last durable version if Ratis' own file is
-         * empty or older, and Ratis' own file in all other cases, even if it is damaged or missing. Ratis' file may
+         * Chooses the file that contains this member's promise. This is the last durable version if Ratis's own file is
+         * empty or older, and Ratis's own file in all other cases, even if it is damaged or missing. Ratis's file may
          * contain a newer vote that was never durable; that vote promised nothing, but using it does no harm.
          */
         static Path selected(RaftFiles files) throws IOException {

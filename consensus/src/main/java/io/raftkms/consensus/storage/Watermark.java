@@ -25,19 +25,19 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The second safeguard: for each key the highest mark that this member has applied, stored outside Raft's files, so
- * that wiped, swapped or restored Raft data cannot make the member sign twice. It does not protect against power
- * failure; Raft does that.
+ * The second safeguard against double signing. Stores, for each key, the highest mark that this member has applied. The
+ * file is separate from Raft's files, so wiped, swapped or restored Raft data cannot make the member double-sign. It
+ * does not protect against power failure; Raft does that.
  *
  * <table>
- *   <caption>Effect of an applied mark; the first row that matches decides</caption>
- *   <tr><td>its entry cannot belong to the same log as the recorded entry: same index but another term or mark; lower
- *       index but higher term; higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the
- *       process</td></tr>
+ *   <caption>Effect of an applied mark; the first matching row applies</caption>
+ *   <tr><td>its entry cannot belong to the same log as the recorded entry: same index but a different term or mark;
+ *       lower index but higher term; higher index but lower term</td><td>{@link MessageCode#WATERMARK_REGRESSION}
+ *       terminates the process</td></tr>
  *   <tr><td>its entry is at or below the recorded entry</td><td>nothing: a replay</td></tr>
  *   <tr><td>ENROL of a key that has a record</td><td>{@link MessageCode#WATERMARK_REGRESSION}: the ledger lost the
  *       key</td></tr>
- *   <tr><td>RESERVE at or below the recorded h/r/s</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the
+ *   <tr><td>RESERVE at or below the recorded position</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the
  *       process</td></tr>
  *   <tr><td>ENROL of a new key, RESERVE above, SET anywhere</td><td>written</td></tr>
  * </table>
@@ -45,24 +45,26 @@ import java.util.concurrent.ConcurrentHashMap;
  * <table>
  *   <caption>Effect of a mark restored from a snapshot</caption>
  *   <tr><td>the last entry of the snapshot cannot belong to the same log as the recorded entry, as
- *       above</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *       above</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the process</td></tr>
  *   <tr><td>the snapshot ends at or below the recorded entry</td><td>nothing: the log contains the rest</td></tr>
- *   <tr><td>above the recorded h/r/s, or the key is new</td><td>written</td></tr>
+ *   <tr><td>above the recorded position, or the key is new</td><td>written</td></tr>
  *   <tr><td>equal or below, and lowered by a command after the recorded entry</td><td>written: this member has not
- *       applied the lowering; if it forgot reservations, the same h/r/s may have other sign bytes now</td></tr>
- *   <tr><td>equal, with other sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *       applied the lowering; if the lowering forgot reservations, the same position may have different sign bytes
+ *       now</td></tr>
+ *   <tr><td>equal, with different sign bytes</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the
+ *       process</td></tr>
  *   <tr><td>equal</td><td>nothing</td></tr>
- *   <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} ends the process</td></tr>
+ *   <tr><td>below, otherwise</td><td>{@link MessageCode#WATERMARK_REGRESSION} terminates the process</td></tr>
  * </table>
  *
  * <p>The applying thread calls {@link #advance} and {@link #restore} in log order, before the answer is released. They
- * write without an fsync. Every failure ends the process through {@link FailStop}; if that returns (in tests), they
- * throw {@link IllegalStateException}.
+ * write without an fsync. Every failure terminates the process through {@link FailStop}; if that returns (in tests),
+ * they throw {@link IllegalStateException}.
  */
 public final class Watermark implements AutoCloseable {
     private final WatermarkFile file;
     private final FailStop failStop;
-    /** The names of the recorded keys, for callers that must not wait for the monitor: it is held during a write. */
+    /** The names of the recorded keys, for callers that must not wait for the monitor, which is held during a write. */
     private final Set<ByteString> names = ConcurrentHashMap.newKeySet();
 
     private Watermark(WatermarkFile file, FailStop failStop) {
@@ -140,7 +142,7 @@ public final class Watermark implements AutoCloseable {
     }
 
     /**
-     * Records a mark from a snapshot that was loaded at start or installed by the leader. Returns true if it was
+     * Records a mark from a snapshot that was loaded at startup or installed by the leader. Returns true if it was
      * written.
      */
     public synchronized boolean restore(KeyId key, RestoredMark restored) {
@@ -195,7 +197,7 @@ public final class Watermark implements AutoCloseable {
 
     /**
      * Requires that a snapshot contains every key that was recorded up to its last entry, because no command removes a
-     * key. Otherwise ends the process.
+     * key. Otherwise terminates the process.
      */
     public synchronized void requireContained(Collection<KeyId> keys, LogPosition snapshot) {
         Set<ByteString> held = new HashSet<>();

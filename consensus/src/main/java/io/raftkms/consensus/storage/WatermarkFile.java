@@ -21,8 +21,8 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * The open watermark file. A new state of a key overwrites the older of its two slots, without an fsync. A new key
- * replaces the whole file durably, so that a crash never leaves an incomplete record. One thread writes; another one
+ * The open watermark file. A new state of a key overwrites the older of its two slots, without an fsync. Adding a key
+ * replaces the whole file durably, so that a crash never leaves an incomplete record. One thread writes; another thread
  * may fsync.
  */
 final class WatermarkFile implements AutoCloseable {
@@ -77,7 +77,7 @@ final class WatermarkFile implements AutoCloseable {
     private void exchange() throws IOException {
         synchronized (exchange) {
             DurableFiles.replace(path, WatermarkLayout.encode(owner, newest.values()));
-            // Both slots now contain the same state; the next one overwrites the first slot.
+            // Both slots now contain the same state; the next write overwrites the first slot.
             newest.replaceAll((key, slot) -> slot.next());
             records.clear();
             newest.keySet().forEach(key -> records.put(key, records.size()));

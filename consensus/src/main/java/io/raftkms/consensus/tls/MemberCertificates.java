@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The TLS material of a running member: shows the certificates in use and those of other members, and reloads the
- * files.
+ * The TLS material of a running member: shows the certificates in use and the certificates of other members, and
+ * reloads the files.
  */
 public interface MemberCertificates {
     CertificateFacts own();
@@ -24,11 +24,12 @@ public interface MemberCertificates {
     List<String> revoked();
 
     /**
-     * Reads the files again and performs the same checks as a start.
+     * Reads the files again and performs the same checks as at startup.
      *
      * @return an action that makes every new handshake use the files; empty if they have not changed. If this member's
-     *     certificate is another one, the member then also replaces its connections to the others, without ending calls
-     * @throws MemberFaultException with one of the {@code TLS_} faults; the material in use then stays as it is
+     *     certificate has changed, the member then also replaces its connections to the others, without interrupting
+     *     calls
+     * @throws MemberFaultException with one of the {@code TLS_} faults; the material in use is left unchanged
      */
     Optional<Runnable> prepareReload() throws MemberFaultException;
 
@@ -42,7 +43,7 @@ public interface MemberCertificates {
     CertificateFacts handshakeWith(MemberSettings.Member member, Duration limit) throws IOException;
 
     /**
-     * The data of a certificate that reports show.
+     * The certificate details that appear in reports.
      *
      * @param subject its distinguished name, RFC 2253
      * @param serial in hexadecimal, in the form that revoked.txt uses

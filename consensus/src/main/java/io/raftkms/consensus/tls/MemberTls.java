@@ -48,7 +48,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 /**
  * Creates the TLS contexts for a member's ports and channels from its checked TLS material. They always use mutual
  * authentication, TLS 1.3 and the JDK's engine (the native one is no faster here, and would unpack a library into the
- * temporary directory). Key and trust are passed as managers, so that they can be replaced while the ports are open.
+ * temporary directory). The key and the trusted CAs are supplied through key and trust managers, so that they can be
+ * replaced while the ports are open.
  */
 public final class MemberTls implements MemberCertificates {
     private static final String PROTOCOL = "TLSv1.3";
@@ -98,7 +99,7 @@ public final class MemberTls implements MemberCertificates {
     }
 
     /**
-     * Performs the same checks as a start on other files.
+     * Runs the startup checks on a different set of files.
      *
      * @throws MemberFaultException with one of the {@code TLS_} faults
      */
@@ -141,26 +142,28 @@ public final class MemberTls implements MemberCertificates {
         }
     }
 
-    /** Runs the listener whenever this member has begun to use another certificate. It must not block. */
+    /**
+     * Registers a listener that runs whenever this member starts using a new certificate. The listener must not block.
+     */
     public void onRenewal(Runnable listener) {
         renewed = listener;
     }
 
     /**
-     * True if the certificate is revoked. Checked for every call, so that open connections cannot be used any more
-     * either. The first refusal of each certificate is reported like that of a handshake.
+     * True if the certificate is revoked. Checked for every call, so that revocation also applies to open connections.
+     * The first refusal of each certificate is reported in the same way as a refused handshake.
      */
     public boolean isRevoked(X509Certificate certificate) {
         return members.isRevoked(certificate);
     }
 
-    /** Performs a full handshake, never a resumed one, and closes the connection afterwards. */
+    /** Performs a full handshake, never a resumed one, and closes the connection afterward. */
     @Override
     public CertificateFacts handshakeWith(MemberSettings.Member member, Duration limit) throws IOException {
         return handshake(keys, trusting(member.id()::equals), new HostPort(member.host(), member.peerPort()), limit);
     }
 
-    /** @param keys null to show no certificate */
+    /** @param keys null to present no certificate */
     static CertificateFacts handshake(KeyManager keys, TrustManager trust, HostPort peer, Duration limit)
             throws IOException {
         SSLContext context;
@@ -191,7 +194,7 @@ public final class MemberTls implements MemberCertificates {
 
     /**
      * The configuration for the channels of Ratis. It accepts any member of the cluster, because Ratis uses one
-     * configuration for all channels. Its port must use {@link #forPort}.
+     * configuration for all channels. The Raft port must use {@link #forPort}.
      */
     public GrpcTlsConfig forRatis() {
         return GrpcTlsConfig.newBuilder()
@@ -204,15 +207,16 @@ public final class MemberTls implements MemberCertificates {
     }
 
     /**
-     * The context for our own ports. It accepts any member of the cluster. Sessions cannot be resumed: a resumed one
-     * would keep the certificate of the first handshake, even if the caller has renewed it, and would not check it.
+     * The context for our own ports. It accepts any member of the cluster. Sessions cannot be resumed: a resumed
+     * session would keep the certificate of the first handshake, even if the caller has renewed it, and would not check
+     * it.
      */
     public SslContext forPort() throws SSLException {
         return forPort(keys, members);
     }
 
     /**
-     * As {@link #forPort}, but it accepts the cluster's relays too, and shows the certificates of the CA.
+     * Like {@link #forPort}, but also accepts the cluster's relays and presents the CA certificates.
      *
      * @param admitted whether the key of a relay's self-signed certificate is admitted under its name
      */
@@ -238,7 +242,7 @@ public final class MemberTls implements MemberCertificates {
         return forChannel(keys, trusting(member::equals));
     }
 
-    /** As {@link #forChannelTo(MemberId)}, but it accepts only the certificate with this fingerprint. */
+    /** Like {@link #forChannelTo(MemberId)}, but accepts only the certificate with this fingerprint. */
     public SslContext forChannelTo(MemberId member, String fingerprint) throws SSLException {
         Predicate<X509Certificate> accepted = ofMember(member::equals)
                 .and(certificate ->
@@ -264,8 +268,9 @@ public final class MemberTls implements MemberCertificates {
     }
 
     /**
-     * Trusts a certificate if it passes the ordinary checks (chain, dates, host name) and names an accepted part of
-     * this cluster. A certificate of another cluster from the same CA therefore fails already in the handshake.
+     * Trusts a certificate if it passes the ordinary checks (chain, dates, host name) and names an accepted member or
+     * relay of this cluster. A certificate that the same CA issued for a different cluster is therefore rejected during
+     * the handshake.
      */
     static final class ClusterTrust extends X509ExtendedTrustManager {
         private final Supplier<TlsMaterial> material;
@@ -382,7 +387,7 @@ public final class MemberTls implements MemberCertificates {
                                     : ""));
         }
 
-        /** True if only the name of the host is wrong: the certificate is that of an expected member. */
+        /** True if the certificate belongs to an expected member and only the host name is wrong. */
         private boolean isOfOtherAddress(X509Certificate certificate, CertificateException why) {
             try {
                 checkMember(certificate);

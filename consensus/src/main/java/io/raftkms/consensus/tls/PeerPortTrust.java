@@ -9,7 +9,8 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * Who may connect to the peer port. The handshake itself proves that the caller has the key of its certificate.
+ * Decides who may connect to the peer port. The handshake itself proves that the caller holds the private key of its
+ * certificate.
  *
  * <pre>
  * certificate                            accepted

@@ -28,7 +28,7 @@ import java.util.regex.Pattern;
 public final class PemFiles {
     private static final Pattern KEY =
             Pattern.compile("-----BEGIN PRIVATE KEY-----([A-Za-z0-9+/=\\s]+)-----END PRIVATE KEY-----");
-    /** Far more than a chain of a few certificates, which has some thousand bytes. */
+    /** The maximum file size. A chain of a few certificates needs only a few kilobytes. */
     private static final int MAX_BYTES = 256 * 1024;
 
     private static final List<String> KEY_ALGORITHMS = List.of("EC", "Ed25519", "RSA");
@@ -39,7 +39,7 @@ public final class PemFiles {
         return certificates(file, read(file));
     }
 
-    /** As {@link #certificates(Path)}, for a file that was read already. */
+    /** Like {@link #certificates(Path)}, for a file that has already been read. */
     public static List<X509Certificate> certificates(Path file, byte[] pem) throws MemberFaultException {
         try {
             List<X509Certificate> chain =
@@ -66,9 +66,9 @@ public final class PemFiles {
     }
 
     /**
-     * As {@link #privateKey(Path)}, for a file that was read already.
+     * Like {@link #privateKey(Path)}, for a file that has already been read.
      *
-     * @param pem stays the caller's, who wipes it
+     * @param pem the file's content; the caller is responsible for wiping it
      */
     public static PrivateKey privateKey(Path file, byte[] pem) throws MemberFaultException {
         byte[] encoded = new byte[0];

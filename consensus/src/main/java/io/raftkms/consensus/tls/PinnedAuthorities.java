@@ -12,18 +12,19 @@ import java.util.stream.IntStream;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The CA certificates of a cluster, as a new relay takes them from a member's peer port. Only the fingerprints that the
- * operator gave are trusted, not the connection.
+ * A cluster's CA certificates, which a new relay fetches from a member's peer port. The relay trusts only the
+ * fingerprints that the operator provided, not the connection.
  *
- * @param clusterId as a member's certificate of one of these authorities names it
+ * @param clusterId the cluster id from a member certificate that one of these CAs issued
  */
 public record PinnedAuthorities(String clusterId, List<X509Certificate> certificates) {
     /**
-     * Begins a handshake, and ends it as soon as the member has shown its certificates.
+     * Starts a handshake and aborts it as soon as the member has presented its certificates.
      *
      * @param fingerprints in the form of {@link CertificateFacts#fingerprint}
-     * @throws IOException if nothing at this address shows certificates
-     * @throws CertificateException if they are not those of a member under exactly these authorities
+     * @throws IOException if nothing at this address presents certificates
+     * @throws CertificateException if a pinned CA is not among the presented certificates, or the first certificate is
+     *     not a member certificate issued by a pinned CA
      */
     public static PinnedAuthorities fetch(HostPort member, Set<String> fingerprints, Duration limit)
             throws IOException, CertificateException {
@@ -62,7 +63,7 @@ public record PinnedAuthorities(String clusterId, List<X509Certificate> certific
         return new PinnedAuthorities(subject.organizations().get(0), pinned);
     }
 
-    /** Trusts nobody. */
+    /** Records the presented certificates and rejects every handshake. */
     private static final class Collector implements X509TrustManager {
         private List<X509Certificate> shown = List.of();
 

@@ -12,18 +12,19 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Who a relay is, according to its certificate. The common name is {@code relay:NAME}, which no member can have, and
- * each chain is a subject alternative name {@code urn:raftkms:chain:ID}. A self-signed certificate proves only its key:
- * it allows no chain, and its name counts only while an operator has admitted the key under that name.
+ * The identity of a relay, according to its certificate. The common name is {@code relay:NAME}, which no member can
+ * have, and each chain is a subject alternative name {@code urn:raftkms:chain:ID}. A self-signed certificate proves
+ * only possession of its key. It allows no chain, and its name is valid only while an operator has admitted the key
+ * under that name.
  *
- * @param name 1-32 lower-case letters, digits and hyphens
+ * @param name 1-32 lowercase letters, digits and hyphens
  * @param chains the chains that the CA has allowed
  * @param until when the certificate expires
- * @param fingerprint SHA-256 of the public key (SubjectPublicKeyInfo), in lower-case hex
- * @param selfSigned whether the relay made the certificate itself
+ * @param fingerprint SHA-256 of the public key (SubjectPublicKeyInfo), in lowercase hex
+ * @param selfSigned whether the relay created the certificate itself
  */
 public record RelayIdentity(String name, List<String> chains, Instant until, String fingerprint, boolean selfSigned) {
-    /** The form of a name. */
+    /** The pattern for a valid relay name. */
     public static final Pattern NAME = Pattern.compile("[a-z0-9-]{1,32}");
 
     private static final String COMMON_NAME = "relay:";
@@ -34,7 +35,7 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
         chains = List.copyOf(chains);
     }
 
-    /** Empty if the certificate is not that of a relay. Does not check who issued it. */
+    /** Returns empty if the certificate is not a relay certificate. Does not check the issuer. */
     public static Optional<RelayIdentity> of(X509Certificate certificate) {
         return CertificateSubject.of(certificate)
                 .commonName()
@@ -50,8 +51,8 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
     }
 
     /**
-     * Whether a certificate names itself as its issuer. The peer port decides by this alone which check a relay's
-     * certificate has to pass, so every later use knows which one it has passed.
+     * Whether a certificate names itself as its issuer. The peer port uses only this test to choose how to verify a
+     * relay's certificate, so later code can use the same test to tell which verification the certificate passed.
      */
     public static boolean isSelfSigned(X509Certificate certificate) {
         return certificate.getIssuerX500Principal().equals(certificate.getSubjectX500Principal());
@@ -66,7 +67,7 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
         }
     }
 
-    /** The command with which an operator admits this relay's key, on a member. */
+    /** The command that an operator runs on a member to admit this relay's key. */
     public String admittingCommand() {
         return "raftkms cluster relay admit " + name + " --fingerprint " + fingerprint;
     }
@@ -87,7 +88,10 @@ public record RelayIdentity(String name, List<String> chains, Instant until, Str
         }
     }
 
-    /** The common name of a relay's certificate. Logs, metrics and the audit of members call the relay so, too. */
+    /**
+     * The common name of a relay's certificate. Members also use this name for the relay in logs, metrics and the audit
+     * log.
+     */
     public static String commonName(String name) {
         return COMMON_NAME + name;
     }

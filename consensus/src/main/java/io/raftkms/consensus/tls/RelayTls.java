@@ -15,8 +15,8 @@ import javax.net.ssl.SSLException;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 
 /**
- * The TLS material of a relay. Its certificate says who it is and to which cluster it belongs, and it trusts every
- * member of that cluster whose certificate names the address that was dialled.
+ * The TLS material of a relay. The certificate identifies the relay and its cluster. The relay trusts every member of
+ * that cluster whose certificate names the address that was dialed.
  */
 public final class RelayTls {
     private final TlsMaterial material;

@@ -66,7 +66,7 @@ record TlsMaterial(
         });
     }
 
-    /** As {@link #read}, for a relay, whose certificate may be self-signed. */
+    /** Like {@link #read}, for a relay, whose certificate may be self-signed. */
     static TlsMaterial readOfRelay(MemberSettings.Tls files, Instant now) throws MemberFaultException {
         return read(files, now, (checks, authorities, chain) -> {
             if (!RelayIdentity.isSelfSigned(chain.get(0))) {
@@ -76,7 +76,7 @@ record TlsMaterial(
         });
     }
 
-    /** Checks who issued a certificate, and whom it names. */
+    /** Checks the issuer and the subject of a certificate. */
     private interface SubjectCheck {
         void run(CertificateChecks checks, List<X509Certificate> authorities, List<X509Certificate> chain)
                 throws MemberFaultException;
@@ -134,8 +134,8 @@ record TlsMaterial(
     }
 
     /**
-     * The same material, with the authorities at the end of the chain, from where a new relay takes them. The issuer
-     * comes first: the other end validates the chain up to the first certificate that it trusts.
+     * Returns the same material with the CA certificates appended to the chain, so that a new relay can fetch them. The
+     * issuer comes first, because the other end validates the chain up to the first certificate that it trusts.
      */
     TlsMaterial showingAuthorities() {
         X509Certificate last = chain.get(chain.size() - 1);
@@ -170,8 +170,8 @@ record TlsMaterial(
     }
 
     /**
-     * Checks a member's own certificate before the start. Otherwise a problem would appear only later, as a failed
-     * handshake on another member.
+     * Checks a member's own certificate at startup. Otherwise a problem would appear only later, as a failed handshake
+     * on another member.
      */
     static final class CertificateChecks {
         private static final int SAN_DNS = 2;
@@ -305,7 +305,7 @@ record TlsMaterial(
             }
         }
 
-        /** True only for literal IP addresses, so that no name look-up is triggered. */
+        /** True only for literal IP addresses, so that no name lookup is triggered. */
         private static boolean looksLikeAddress(String host) {
             return host.indexOf(':') >= 0 || host.matches("[0-9.]+");
         }
