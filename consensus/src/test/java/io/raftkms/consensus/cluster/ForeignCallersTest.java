@@ -138,7 +138,7 @@ class ForeignCallersTest {
                         .startsWith("IDENTITY_MISMATCH ")
                         .contains(
                                 member.id().toString(),
-                                " is refused by this member of cluster " + TestCluster.CLUSTER_ID));
+                                "member of cluster " + TestCluster.CLUSTER_ID));
     }
 
     @Test

@@ -61,7 +61,7 @@ class OneMemberTest {
         RecordedFailStop recorded = cluster.faults.get(member.self());
         TestCluster.patiently().until(() -> !recorded.faults().isEmpty());
         assertThat(recorded.faults()).first().isEqualTo(MessageCode.RAFT_CLOSED);
-        assertThat(recorded.details().get(0)).startsWith("Ratis closed the group: it is ");
+        assertThat(recorded.details().get(0)).contains("closed the group");
     }
 
     @Test

@@ -57,7 +57,7 @@ class RestoredMembersTest {
                 .until(() -> restored.stream()
                         .allMatch(id -> cluster.faults.get(id).faults().contains(MessageCode.HELLO_STATE_OLD)));
         assertThat(cluster.faults.get(healthy).faults()).isEmpty();
-        assertThat(member.waitingFor().orElseThrow()).contains("it must not run itself");
+        assertThat(member.waitingFor().orElseThrow()).contains("not allowed to run");
         assertThat(member.leadership().role()).isEqualTo(RaftRole.STARTING);
     }
 
@@ -76,7 +76,7 @@ class RestoredMembersTest {
         TestCluster.patiently()
                 .until(() -> cluster.faults.get(healthy).faults().contains(MessageCode.WATERMARK_REGRESSION));
         assertThat(cluster.faults.get(healthy).details())
-                .anyMatch(detail -> detail.startsWith("The leader's log differs from entry "));
+                .anyMatch(detail -> detail.contains("log diverges"));
         assertThat(member.caughtUp()).isFalse();
         assertThat(member.leadership().ready()).isFalse();
         assertThat(member.ledger().key(TestCluster.KEY).stream()

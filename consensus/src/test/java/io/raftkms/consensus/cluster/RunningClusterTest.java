@@ -95,7 +95,8 @@ class RunningClusterTest {
         assertThat(leader.ledgerIsCurrent().join()).isEmpty();
 
         assertThat(cluster.commit(new Command.Noop()).index()).isEqualTo(last + 1);
-        assertThat(cluster.follower().ledgerIsCurrent().join()).contains("this member does not lead");
+        assertThat(cluster.follower().ledgerIsCurrent().join())
+                .hasValueSatisfying(reason -> assertThat(reason).contains("not the leader"));
     }
 
     /** Ratis loads the timer as a service. Without the service file, no fsync would be reported. */

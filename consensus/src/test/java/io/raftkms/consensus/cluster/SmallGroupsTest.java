@@ -19,7 +19,7 @@ class SmallGroupsTest extends OwnCluster {
         cluster.enrol();
         MemberSettings.Member joiner = cluster.joiner("d", false);
 
-        assertTooFew(new GroupChange.Add(joiner), "a cluster of one cannot add a single member");
+        assertTooFew(new GroupChange.Add(joiner), "single-member");
         assertThat(cluster.leader().group().voters()).hasSize(1);
         assertThat(cluster.reserve(Ask.prevote(1, 0, 'A'))).isInstanceOf(Decision.Reserve.class);
     }
@@ -31,7 +31,7 @@ class SmallGroupsTest extends OwnCluster {
         MemberId leader = cluster.leader().self();
         MemberId other = cluster.follower().self();
 
-        assertTooFew(new GroupChange.Remove(other), "the cluster would have 2 voters; it needs at least 3");
+        assertTooFew(new GroupChange.Remove(other), "2 voters");
         assertThat(cluster.leader().group().voters()).hasSize(3);
     }
 

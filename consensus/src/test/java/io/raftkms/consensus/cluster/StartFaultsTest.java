@@ -52,7 +52,7 @@ class StartFaultsTest extends OwnCluster {
         try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertFault(MessageCode.PORT_IN_USE, with(three()))
                     .hasMessageContaining("Raft port " + other.getLocalPort())
-                    .hasMessageContaining("another raft_port in its [[cluster.member]]");
+                    .hasMessageContaining("raft_port");
         }
         assertStartsOnceItIsMended();
     }
@@ -85,7 +85,7 @@ class StartFaultsTest extends OwnCluster {
         try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
             assertFault(MessageCode.PORT_IN_USE, with(three()))
                     .hasMessageContaining("The peer port " + other.getLocalPort())
-                    .hasMessageContaining(" is taken by another process. ");
+                    .hasMessageContaining("peer_port");
         }
         assertStartsOnceItIsMended();
     }

@@ -201,7 +201,7 @@ class TlsLifeTest extends OwnCluster {
         assertThat(cluster.handlers.get(renewed.self()).refusals)
                 .anySatisfy(text -> assertThat(text)
                         .startsWith("TLS_EXPIRED")
-                        .contains(other.self().toString(), " is refused by this member of cluster "));
+                        .contains(other.self().toString(), "refused", TestCluster.CLUSTER_ID));
         assertThat(other.leadership().term()).isEqualTo(term);
         cluster.clock.setAhead(Duration.ZERO);
         assertThat(renewed.certificates().handshakeWith(at(other), LIMIT))

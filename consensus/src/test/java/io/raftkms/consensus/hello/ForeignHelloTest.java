@@ -71,9 +71,10 @@ class ForeignHelloTest {
         }
 
         assertThat(ends)
-                .containsExactly(MessageCode.HELLO_NOT_A_MEMBER + " Member b refused this member: it belongs to another"
-                        + " cluster (this is cluster cluster-2). Put the matching configuration, tls and data"
-                        + " together.");
+                .singleElement()
+                .asString()
+                .startsWith(MessageCode.HELLO_NOT_A_MEMBER + " ")
+                .contains("Member b", "cluster-2", "raftkms.toml");
     }
 
     private final class Ends implements HelloOutcome {

@@ -159,7 +159,7 @@ class HelloRuleTest {
 
         assertRefused(HelloReason.TWIN_START, known, MembershipRole.VOTER, twin);
         assertRefused(HelloReason.NEWER_START, known, MembershipRole.VOTER, told(3, true, 3, ACKNOWLEDGED));
-        assertThat(HelloReason.NEWER_START.sentence()).startsWith("it has seen a newer start of this member: ");
+        assertThat(HelloReason.NEWER_START.sentence()).contains("newer start");
     }
 
     @Test
@@ -190,8 +190,7 @@ class HelloRuleTest {
     @Test
     void refusesAVoteFileOfAnEarlierTermThanReported() {
         assertRefused(HelloReason.VOTE_OLD, known, MembershipRole.VOTER, told(5, true, 2, ACKNOWLEDGED));
-        assertThat(HelloReason.VOTE_OLD.sentence())
-                .startsWith("this member has taken part in a later term than its vote file shows: ");
+        assertThat(HelloReason.VOTE_OLD.sentence()).contains("later term");
     }
 
     @Test

@@ -30,7 +30,7 @@ class CallFailureTest {
 
     @Test
     void keepsTheRefusalOfAnotherMember() {
-        assertThat(CallFailure.of(Status.PERMISSION_DENIED.withDescription("only relays may ask this")))
-                .isEqualTo("only relays may ask this");
+        assertThat(CallFailure.of(Status.PERMISSION_DENIED.withDescription("only relays may call this method")))
+                .isEqualTo("only relays may call this method");
     }
 }

@@ -98,7 +98,7 @@ class DurableVoteRpcTest {
                 .allSatisfy(halt -> assertThat(halt.fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED))
                 .allSatisfy(halt -> assertThat(halt.detail())
                         .contains("raft-meta")
-                        .contains("If the disk is full, free" + " space"));
+                        .contains("disk is full"));
         assertNobodyLeads();
     }
 

@@ -14,6 +14,6 @@ class FollowerAppenderTest {
                 .withCause(new ConnectException("Connection refused"));
 
         assertThat(FollowerAppender.text(status)).isEqualTo("connection refused");
-        assertThat(FollowerAppender.text(Status.CANCELLED)).isEqualTo("the call was cancelled");
+        assertThat(FollowerAppender.text(Status.CANCELLED)).isEqualTo("the call was canceled");
     }
 }

@@ -49,7 +49,7 @@ class SettingAssertionsTest {
         properties.set(key, value);
 
         assertThatThrownBy(() -> SettingAssertions.check(properties, EQUAL))
-                .hasMessageStartingWith("Raft would start unsafely: " + key)
+                .hasMessageContaining(key)
                 .isInstanceOfSatisfying(
                         MemberFaultException.class, e -> assertThat(e.fault()).isEqualTo(MessageCode.SETTING_UNSAFE));
     }

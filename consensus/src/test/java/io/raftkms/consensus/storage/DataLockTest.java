@@ -85,7 +85,7 @@ class DataLockTest {
         DataDirectory directory = new DataDirectory(home.resolve("data"));
 
         Members.refuses(
-                directory::lock, MessageCode.DATA_DIRECTORY_UNUSABLE, directory.root(), "not mounted", "Only init");
+                directory::lock, MessageCode.DATA_DIRECTORY_UNUSABLE, directory.root(), "not mounted", "new member");
 
         assertThat(directory.root()).doesNotExist();
     }

@@ -56,7 +56,7 @@ class DirectoryWatchTest {
         assertThat(halts)
                 .singleElement()
                 .asString()
-                .contains(" is not the directory that this member started with: ", "another one is in its place");
+                .contains(data.root().toString(), "has been replaced");
     }
 
     @Test

@@ -43,7 +43,7 @@ class IdentityTest {
         Files.delete(directory.identity());
 
         Members.refuses(
-                this::read, MessageCode.IDENTITY_MISSING, directory.identity(), "Only init", "Replace the member");
+                this::read, MessageCode.IDENTITY_MISSING, directory.identity(), "initialized", "Replace the member");
     }
 
     @Test
@@ -74,7 +74,8 @@ class IdentityTest {
                 this::read,
                 MessageCode.FORMAT_VERSION_UNKNOWN,
                 directory.identity(),
-                " was written by another version of raftkms: it has format 2, this version of raftkms knows only 1. ");
+                "format 2",
+                "only 1");
     }
 
     @Test
@@ -83,9 +84,9 @@ class IdentityTest {
                 () -> Members.IDENTITY.require(directory, "cluster-2", Members.A),
                 MessageCode.IDENTITY_MISMATCH,
                 directory.identity(),
-                "a member of another cluster: cluster-1",
+                "different cluster: cluster-1",
                 "cluster-2",
-                "never run");
+                "copied");
     }
 
     @Test

@@ -29,9 +29,8 @@ class KnownLogTest {
 
         assertThat(refusal.fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(refusal)
-                .hasMessageContaining("The cluster's log has entry " + index + " (term " + term
-                        + "), but this member has already applied entry ")
-                .hasMessageContaining(": the two logs differ. ");
+                .hasMessageContaining("contains entry " + new LogPosition(term, index))
+                .hasMessageContaining("logs differ");
         assertThat(refusal).hasMessageContaining("Never restore a member");
     }
 

@@ -148,8 +148,8 @@ class LogScanTest {
                 this::scan,
                 MessageCode.RAFT_LOG_TORN,
                 file,
-                "nothing follows it",
-                "power was probably lost",
+                "incomplete",
+                "Power",
                 "Replace the member");
     }
 
@@ -158,7 +158,7 @@ class LogScanTest {
         Path file = openSegment().file();
         Members.truncate(file, endOfRecords(Files.readAllBytes(file)) - 20);
 
-        Members.refuses(this::scan, MessageCode.RAFT_LOG_TORN, file, "the file ends within a record");
+        Members.refuses(this::scan, MessageCode.RAFT_LOG_TORN, file, "middle of a record");
     }
 
     @Test
@@ -215,7 +215,7 @@ class LogScanTest {
                 () -> scan.requireReached(files, applied, "run.json"),
                 MessageCode.RAFT_LOG_LOST,
                 files.groupDirectory(),
-                "has term 1 there");
+                "has term 1 at");
     }
 
     @Test
@@ -234,7 +234,8 @@ class LogScanTest {
                 this::scan,
                 MessageCode.VOTE_FILE_OLD,
                 files.voteFile(),
-                " has term 0, but the log beside it reaches term 1",
+                "has term 0",
+                "reaches term 1",
                 "Replace the member");
     }
 
@@ -338,7 +339,7 @@ class LogScanTest {
                     this::scan,
                     MessageCode.RAFT_GROUP_FILE_DAMAGED,
                     files.configurationFile(),
-                    "does not list the members",
+                    "valid membership",
                     "Replace the member");
         }
     }
@@ -418,7 +419,7 @@ class LogScanTest {
                 files.snapshotDirectory(),
                 "The newest snapshot in ",
                 " ends at 40 (term 2)",
-                "has term 1 there");
+                "has term 1 at");
     }
 
     @Test

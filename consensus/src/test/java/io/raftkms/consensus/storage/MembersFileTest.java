@@ -68,7 +68,7 @@ class MembersFileTest {
                 .extracting(ILoggingEvent::getFormattedMessage)
                 .singleElement()
                 .asString()
-                .endsWith("is of member " + A.id() + " of cluster " + CLUSTER);
+                .endsWith("member " + A.id() + " of cluster " + CLUSTER);
     }
 
     @Test

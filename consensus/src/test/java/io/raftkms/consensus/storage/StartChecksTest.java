@@ -134,7 +134,7 @@ class StartChecksTest {
         start().close();
         Members.delete(directory.raft());
 
-        Members.refuses(this::start, MessageCode.RAFT_LOG_LOST, group, "has voted", "Replace the member");
+        Members.refuses(this::start, MessageCode.RAFT_LOG_LOST, group, "Raft vote", "Replace the member");
     }
 
     @Test
@@ -210,7 +210,7 @@ class StartChecksTest {
                 MessageCode.IDENTITY_MISMATCH,
                 directory.run(),
                 Members.B.toString(),
-                "never be copied",
+                "Never copy",
                 "Replace the member");
     }
 
@@ -227,7 +227,7 @@ class StartChecksTest {
                 failStop);
 
         Members.refuses(
-                checks::run, MessageCode.IDENTITY_MISMATCH, directory.identity(), "a member of another cluster");
+                checks::run, MessageCode.IDENTITY_MISMATCH, directory.identity(), "different cluster");
         assertThat(directory.run()).doesNotExist();
     }
 
@@ -242,7 +242,7 @@ class StartChecksTest {
                 MessageCode.RAFT_DATA_FOREIGN,
                 directory.raft(),
                 other,
-                "another cluster",
+                "different cluster",
                 "Replace the member");
     }
 
@@ -289,7 +289,7 @@ class StartChecksTest {
                 this::start,
                 MessageCode.DISK_WRITE_FAILED,
                 directory.run(),
-                "If the disk is full, free space, then start the member.");
+                "disk is full");
     }
 
     private void runOnce() throws Exception {

@@ -45,7 +45,7 @@ class VoteDirectoryFsyncTest {
 
         assertThatThrownBy(() -> force.forceTerm(4)).isInstanceOf(IllegalStateException.class);
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
-        assertThat(failStop.only().detail()).contains("raft-meta").contains("term 3 while Raft is in term 4");
+        assertThat(failStop.only().detail()).contains("raft-meta").contains("has term 3", "in term 4");
     }
 
     @Test
@@ -271,7 +271,7 @@ class VoteDirectoryFsyncTest {
 
         assertThatThrownBy(() -> force.forceOwnVote(3, B)).isInstanceOf(IllegalStateException.class);
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
-        assertThat(failStop.only().detail()).contains("leads in term 3").contains(A);
+        assertThat(failStop.only().detail()).contains("leader in term 3").contains(A);
     }
 
     /** Replaces the vote file with a new one, as Ratis does. */

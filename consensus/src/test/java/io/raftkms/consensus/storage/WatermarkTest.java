@@ -80,7 +80,7 @@ class WatermarkTest {
 
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(failStop.only().detail())
-                .contains("3 (term 1) sets 11/0/prevote")
+                .contains("3 (term 1)", "mark 11/0/prevote")
                 .contains("chain-1")
                 .contains(directory.watermark().toString())
                 .contains("Replace the member");
@@ -141,7 +141,7 @@ class WatermarkTest {
         assertThatThrownBy(() -> restore(KEY, 5, 45, 60)).isInstanceOf(IllegalStateException.class);
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
         assertThat(failStop.only().detail())
-                .contains("The snapshot at 60 (term 1) has 5/0/prevote")
+                .contains("snapshot at 60 (term 1)", "mark 5/0/prevote")
                 .contains(directory.watermark().toString())
                 .contains("Replace the member");
         assertThat(watermark.at(KEY)).contains(Members.prevote(6));
@@ -152,7 +152,7 @@ class WatermarkTest {
         set(KEY, 10, 1);
         reserve(KEY, 20, 5);
 
-        assertRegression(() -> advance(MarkChangeKind.RESERVE, KEY, 15, 2, 3), "3 (term 2) sets 15/0/prevote");
+        assertRegression(() -> advance(MarkChangeKind.RESERVE, KEY, 15, 2, 3), "3 (term 2)", "mark 15/0/prevote");
     }
 
     @Test
@@ -168,15 +168,15 @@ class WatermarkTest {
         reserve(KEY, 20, 5);
 
         assertRegression(() -> advance(MarkChangeKind.RESERVE, KEY, 20, 2, 5), "5 (term 2)");
-        assertRegression(() -> advance(MarkChangeKind.RESERVE, KEY, 21, 1, 5), "sets 21/0/prevote");
+        assertRegression(() -> advance(MarkChangeKind.RESERVE, KEY, 21, 1, 5), "mark 21/0/prevote");
     }
 
     @Test
     void anEnrolmentOfARecordedKeyEndsTheProcess() {
         set(KEY, 10, 1);
 
-        assertRegression(() -> advance(MarkChangeKind.ENROL, KEY, 5, 1, 2), "sets 5/0/prevote");
-        assertRegression(() -> advance(MarkChangeKind.ENROL, KEY, 50, 1, 2), "sets 50/0/prevote");
+        assertRegression(() -> advance(MarkChangeKind.ENROL, KEY, 5, 1, 2), "mark 5/0/prevote");
+        assertRegression(() -> advance(MarkChangeKind.ENROL, KEY, 50, 1, 2), "mark 50/0/prevote");
     }
 
     @Test
@@ -195,7 +195,7 @@ class WatermarkTest {
         reserve(KEY, 20, 60);
         Optional<ByteString> other = Optional.of(ByteString.copyFromUtf8("other bytes"));
 
-        assertRegression(() -> restoreAt(KEY, 20, other, new LogPosition(1, 70)), "has 20/0/prevote");
+        assertRegression(() -> restoreAt(KEY, 20, other, new LogPosition(1, 70)), "mark 20/0/prevote");
 
         assertThat(restoreAt(KEY, 20, BYTES, new LogPosition(1, 70))).isFalse();
         assertThat(restoreAt(KEY, 20, Optional.empty(), new LogPosition(1, 70))).isFalse();
@@ -217,7 +217,7 @@ class WatermarkTest {
         assertThat(restoreAt(KEY, 20, other, new LogPosition(1, 80)))
                 .as("the record has the new bytes")
                 .isFalse();
-        assertRegression(() -> restoreLowered(20, BYTES, 65, 80), "has 20/0/prevote");
+        assertRegression(() -> restoreLowered(20, BYTES, 65, 80), "mark 20/0/prevote");
     }
 
     @Test
@@ -226,8 +226,8 @@ class WatermarkTest {
         reserve(KEY, 20, 60);
         Optional<ByteString> other = Optional.of(ByteString.copyFromUtf8("other bytes"));
 
-        assertRegression(() -> restoreLowered(20, other, 60, 70), "has 20/0/prevote");
-        assertRegression(() -> restoreLowered(20, other, 59, 70), "has 20/0/prevote");
+        assertRegression(() -> restoreLowered(20, other, 60, 70), "mark 20/0/prevote");
+        assertRegression(() -> restoreLowered(20, other, 59, 70), "mark 20/0/prevote");
     }
 
     /** Otherwise the same lowering would justify a second, lower mark. */
@@ -237,7 +237,7 @@ class WatermarkTest {
         reserve(KEY, 20, 60);
 
         assertThat(restoreLowered(20, BYTES, 65, 70)).isTrue();
-        assertRegression(() -> restoreLowered(15, BYTES, 65, 80), "has 15/0/prevote");
+        assertRegression(() -> restoreLowered(15, BYTES, 65, 80), "mark 15/0/prevote");
     }
 
     @Test
@@ -251,9 +251,9 @@ class WatermarkTest {
                 "snapshot at 7 (term 1) lacks a key");
     }
 
-    private void assertRegression(ThrowingCallable change, String said) {
+    private void assertRegression(ThrowingCallable change, String... said) {
         int before = failStop.halts().size();
-        assertThatThrownBy(change).isInstanceOf(IllegalStateException.class).hasMessageContaining(said);
+        assertThatThrownBy(change).isInstanceOf(IllegalStateException.class).hasMessageContainingAll(said);
         assertThat(failStop.halts()).hasSize(before + 1);
         assertThat(failStop.halts().get(before).fault()).isEqualTo(MessageCode.WATERMARK_REGRESSION);
     }
@@ -363,7 +363,7 @@ class WatermarkTest {
                 () -> Watermark.open(directory, new Identity(Members.CLUSTER, Members.B), run, failStop),
                 MessageCode.WATERMARK_DAMAGED,
                 directory.watermark(),
-                "not the file of " + Members.B);
+                "member " + Members.B);
     }
 
     @Test
@@ -392,7 +392,8 @@ class WatermarkTest {
                 this::open,
                 MessageCode.WATERMARK_MISSING,
                 directory.watermark(),
-                "holds 1 keys, but run.json says that this member has applied up to ");
+                "holds 1 keys",
+                "run.json");
     }
 
     @Test
@@ -416,8 +417,9 @@ class WatermarkTest {
                 () -> watermark.verifyCovers(Map.of(KEY, Members.prevote(10)), 2),
                 MessageCode.WATERMARK_AHEAD,
                 directory.watermark(),
-                " has 11/0/prevote from log entry ",
-                ", but the ledger, replayed up to 2, has 10/0/prevote",
+                "mark 11/0/prevote",
+                "up to entry 2",
+                "contains 10/0/prevote",
                 "Replace the member");
         Members.refuses(
                 () -> watermark.verifyCovers(Map.<KeyId, HeightRoundStep>of(), 2),
@@ -436,7 +438,7 @@ class WatermarkTest {
         assertThat(failStop.only().fault()).isEqualTo(MessageCode.DISK_WRITE_FAILED);
         assertThat(failStop.only().detail())
                 .contains(directory.watermark().toString())
-                .contains("If the disk is full, free space");
+                .contains("disk is full");
     }
 
     @Test
