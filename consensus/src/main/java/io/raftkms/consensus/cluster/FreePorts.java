@@ -11,9 +11,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Finds free loopback ports for tests and demos, where members must know each other's ports before opening them. The
- * ports are below the ephemeral range, where an outgoing connection could take a port at any time. Each test process
- * has its own part of the range, and demos use the first part. No port is returned twice, so a member that restarts
- * finds its port free.
+ * ports are below the ephemeral range, because an outgoing connection could take an ephemeral port at any time. Each
+ * test process has its own part of the range, and demos use the first part. No port is returned twice, so a member that
+ * restarts finds its port free.
  */
 public final class FreePorts {
     private static final int FROM = 15_000;

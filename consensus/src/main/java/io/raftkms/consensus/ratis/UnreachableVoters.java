@@ -9,8 +9,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 /** Tracks how long each voter has been unreachable for this member's Raft vote requests. */
 public final class UnreachableVoters {
     /**
-     * Failures within this time belong to one election. It is longer than a pre-vote plus a Raft vote, and shorter than
-     * gRPC's first reconnect delay.
+     * Failures within this time belong to one election. The time is longer than a pre-vote plus a Raft vote, and
+     * shorter than gRPC's first reconnect delay.
      */
     static final Duration SAME_ELECTION = Duration.ofMillis(500);
 

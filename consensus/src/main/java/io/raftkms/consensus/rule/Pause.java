@@ -3,7 +3,8 @@ package io.raftkms.consensus.rule;
 import java.util.OptionalLong;
 
 /**
- * Stops a key from signing until it is resumed, either at all heights or starting at a given height.
+ * Stops a key from signing until it is resumed. A pause covers either all heights, or all heights starting at a given
+ * height.
  *
  * @param fromHeight the first height that is not signed, at least 1; empty for every height
  * @param copiedKey whether another signer was seen using the key. If so, the mark becomes unconfirmed when the key is
