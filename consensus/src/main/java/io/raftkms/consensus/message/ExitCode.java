@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /**
  * The exit codes of the program. Service managers act on the range of a code. After 10-19, the configuration or the
- * environment must be fixed. After 20-29, the member must never be restarted automatically. After 3 and 30-39, a
+ * environment must be fixed. After 20-29, the member must never be restarted automatically. After 3, 14 and 30-39, a
  * restart or a retry can help.
  */
 public enum ExitCode {
@@ -21,7 +21,7 @@ public enum ExitCode {
     FILE(11, "a file or directory is missing, is unreadable or already exists"),
     KEY(12, "a key file cannot be used"),
     TLS(13, "a TLS certificate or key cannot be used"),
-    ENVIRONMENT(14, "a port or directory is in use by another process"),
+    ENVIRONMENT(14, "a port, address or directory is in use or unavailable"),
     WRONG_PLACE(15, "the member is not running, or the command must run on another member"),
     STATE(20, "the member's own state is missing, damaged, outdated or from a different member"),
     FOREIGN(21, "the member or its peer belongs to a different cluster"),

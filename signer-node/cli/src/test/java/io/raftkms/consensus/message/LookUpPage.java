@@ -26,9 +26,9 @@ final class LookUpPage {
 
                 ## Exit codes
 
-                The systemd unit restarts a member after exit codes 1, 3 and 30 to 39. After 2 and 10 to 19, fix the
-                problem first. Exit codes 20 to 29 mean that a safety check or the disk failed: **never restart a member
-                automatically after these codes.**
+                The systemd unit restarts a member after exit codes 1, 3, 14 and 30 to 39. After any other error, the
+                member stays down until you fix the problem. Exit codes 20 to 29 mean that a safety check or the disk
+                failed: **never restart a member automatically after these codes.**
 
                 | Exit code | Meaning |
                 |---|---|

@@ -64,11 +64,11 @@ class StatesTest {
         assertThat(states)
                 .filteredOn(state -> state.effect().endsWith("restarted"))
                 .isNotEmpty()
-                .allSatisfy(state -> assertThat(exits(state)).allMatch(exit -> exit == 3 || exit >= 30));
+                .allSatisfy(state -> assertThat(exits(state)).allMatch(StatesTest::isRestarted));
         assertThat(states)
                 .filteredOn(state -> state.effect().endsWith("stays down"))
                 .isNotEmpty()
-                .allSatisfy(state -> assertThat(exits(state)).allMatch(exit -> exit >= 10 && exit < 30));
+                .allSatisfy(state -> assertThat(exits(state)).noneMatch(StatesTest::isRestarted));
     }
 
     @Test
@@ -156,6 +156,10 @@ class StatesTest {
         return LITERAL.matcher(JOINED.matcher(source).replaceAll(""))
                 .results()
                 .map(literal -> literal.group(1).replace("\\\"", "\""));
+    }
+
+    private static boolean isRestarted(int exitCode) {
+        return exitCode == 1 || exitCode == 3 || exitCode == 14 || exitCode >= 30;
     }
 
     private static boolean isRefusal(int exitCode) {

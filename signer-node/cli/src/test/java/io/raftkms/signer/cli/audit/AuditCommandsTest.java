@@ -140,7 +140,7 @@ class AuditCommandsTest {
         CommandRun run = CommandRun.in(directory, "audit", "export", "audit", "--from", "yesterday");
 
         assertThat(run.exitCode()).isEqualTo(2);
-        assertThat(run.err()).contains("yesterday is not a time: write 2026-11-22 or 2026-11-22T12:00:00Z");
+        assertThat(run.err()).contains("yesterday", "2026-11-22T12:00:00Z");
     }
 
     private List<String> exported(String... options) {

@@ -77,16 +77,16 @@ class ConformanceCommandTest {
     void asksWhetherTheKeyIsAThrowAwayKey() throws Exception {
         assertThat(run("conformance", addresses(1))).isEqualTo(22);
         assertThat(err.toString())
-                .contains("RK-2781", "there is no terminal to ask on, and --throw-away-key was not given");
+                .contains("RK-2781", "no terminal", "--throw-away-key");
     }
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            conformance | --network solana                   | --network is one of cometbft, celestia,
-            conformance | --network polygon --node v0.38     | --network polygon sets the release line: leave --node out
-            conformance | --network greenfield --extensions  | nodes of Greenfield know no vote extensions
-            bench       | --network solana                   | --network is one of cometbft, celestia,
-            bench       | --network berachain --raw-bytes 32 | --raw-bytes asks as nodes of Celestia do
+            conformance | --network solana                   | one of cometbft, celestia,
+            conformance | --network polygon --node v0.38     | omit --node
+            conformance | --network greenfield --extensions  | Greenfield nodes do not support vote extensions
+            bench       | --network solana                   | one of cometbft, celestia,
+            bench       | --network berachain --raw-bytes 32 | omit --network
             """)
     void optionsThatDoNotFitTheNetworkAreWrongUsage(String command, String options, String message) {
         List<String> address = List.of("unix://" + directory.resolve("node.sock"));

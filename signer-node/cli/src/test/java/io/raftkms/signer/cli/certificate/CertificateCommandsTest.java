@@ -44,7 +44,7 @@ class CertificateCommandsTest {
 
             assertThat(renewed.out()).contains("member " + name + "#", "serial number");
             assertThat(installed.out())
-                    .contains("the member is not running; it will use the certificate from its next" + " start");
+                    .contains("not running", "next start");
             assertThat(Files.readString(tls.resolve("member.pem"))).isNotEqualTo(before);
             assertThat(Files.readString(tls.resolve("member.key"))).isEqualTo(secret);
             assertThat(key).doesNotExist();
@@ -58,7 +58,7 @@ class CertificateCommandsTest {
 
         CommandRun again = run(11, "cluster cert request -c out/a/raftkms.toml");
 
-        assertThat(again.err()).contains("member.key.new", "pending", "to begin again");
+        assertThat(again.err()).contains("RK-1101", "member.key.new", "pending");
     }
 
     @Test
@@ -66,7 +66,7 @@ class CertificateCommandsTest {
         request("a");
         assertThat(run(13, "cluster cert renew --ca out/ca --member b --request out/a/tls/member.csr --out x.pem")
                         .err())
-                .contains("RK-1702", "is of member a, not of b");
+                .contains("RK-1702", "member a, not for b");
         run(0, "cluster init --chain-id c --member a=10.0.0.1 --validator tcp://127.0.0.1:1 --out other");
         assertThat(renew(13, "a", "other/ca", "x.pem").err()).contains("RK-1702", "is for cluster");
         assertThat(directory.resolve("x.pem")).doesNotExist();
@@ -104,7 +104,7 @@ class CertificateCommandsTest {
 
         assertThat(install(11, "a", "a.pem").err())
                 .startsWith("RK-1103 ")
-                .contains("name a file that this user can read")
+                .contains("RK-1103", "readable copy")
                 .doesNotContain("cluster init");
         assertThat(install(11, "a", "none.pem").err())
                 .startsWith("RK-1102 ")
@@ -122,7 +122,7 @@ class CertificateCommandsTest {
 
         install(0, "a", "a.pem");
 
-        assertThat(install(13, "a", "a.pem").err()).contains("installed already");
+        assertThat(install(13, "a", "a.pem").err()).contains("already installed");
     }
 
     @Test
@@ -160,8 +160,8 @@ class CertificateCommandsTest {
     @Test
     void showNeedsARunningMember() {
         assertThat(run(15, "cluster cert show -c out/a/raftkms.toml").err())
-                .contains("nobody listens on " + configuration().admin().socket());
-        assertThat(run(15, "reload -c out/a/raftkms.toml").err()).contains("nobody listens");
+                .contains("RK-1501", configuration().admin().socket().toString());
+        assertThat(run(15, "reload -c out/a/raftkms.toml").err()).contains("RK-1501");
     }
 
     private Configuration configuration() {

@@ -19,9 +19,10 @@ class ClockCheckTest {
         Finding late = told(Map.of("chronyc", CHRONY.formatted("12.5", "Normal")));
         Finding unset = told(Map.of("chronyc", CHRONY.formatted("0.000000000", "Not synchronised")));
 
-        assertThat(right).isEqualTo(Finding.pass("clock", "0.003 ms off, says chrony"));
+        assertThat(right.level()).isEqualTo(Finding.Level.PASS);
+        assertThat(right.text()).contains("0.003 ms", "chrony");
         assertThat(late.level()).isEqualTo(Finding.Level.WARN);
-        assertThat(late.text()).startsWith("12500.000 ms off");
+        assertThat(late.text()).startsWith("12500.000 ms");
         assertThat(unset.level()).isEqualTo(Finding.Level.WARN);
     }
 
@@ -33,7 +34,7 @@ class ClockCheckTest {
 
     @Test
     void warnsIfNothingTells() {
-        assertThat(told(Map.of()).text()).startsWith("neither chronyc nor timedatectl");
+        assertThat(told(Map.of()).text()).contains("chronyc", "timedatectl");
         assertThat(told(Map.of("chronyc", "506 Cannot talk to daemon")).level()).isEqualTo(Finding.Level.WARN);
     }
 

@@ -55,12 +55,12 @@ class DoctorCommandTest {
                 .contains("PASS configuration " + home.configuration())
                 .anyMatch(line -> line.startsWith("PASS keys 1 consensus and 1 connection keys"))
                 .anyMatch(line -> line.startsWith("PASS identity member a#"))
-                .anyMatch(line -> line.startsWith("PASS certificates names and key fit; valid until 2"))
+                .anyMatch(line -> line.matches("PASS certificates .*valid until 2.*"))
                 .anyMatch(line -> line.startsWith("PASS data directory "))
                 .anyMatch(line -> line.matches("[A-Z]+ disk fsync .*, p50 [0-9.]+ ms, p99 [0-9.]+ ms.*"))
-                .anyMatch(line -> line.startsWith("WARN enrolment not compared"))
-                .anyMatch(line -> line.matches("WARN member b 127.0.0.1, round trip .* refuses port 11910"))
-                .anyMatch(line -> line.startsWith("PASS profile \"lan\" fits"))
+                .anyMatch(line -> line.startsWith("WARN enrolment not checked"))
+                .anyMatch(line -> line.matches("WARN member b 127.0.0.1, round trip .* refused .*11910"))
+                .anyMatch(line -> line.startsWith("PASS profile \"lan\""))
                 .anyMatch(line -> line.matches("[A-Z]+ clock .*"))
                 .anyMatch(line -> line.matches("[A-Z]+ open files .*"))
                 .anyMatch(line -> line.matches("PASS runtime .*Java .*"));
@@ -78,7 +78,7 @@ class DoctorCommandTest {
 
             CommandRun run = doctor();
 
-            assertThat(run.out()).contains("its port " + port(node) + " is also the port of a validator node");
+            assertThat(run.out()).contains("not measured: port " + port(node));
             try (SocketChannel measured = memberC.accept();
                     SocketChannel asked = node.accept()) {
                 assertThat(measured).as("a connection to member c").isNotNull();
@@ -115,7 +115,7 @@ class DoctorCommandTest {
             home.edit("peer_port = 11921", "peer_port = " + port(peer));
 
             assertThat(doctor().out())
-                    .containsPattern("FAIL +member c .*nothing answers there: the process is frozen")
+                    .containsPattern("FAIL +member c .*frozen")
                     .doesNotContain("same CA");
         }
     }

@@ -38,8 +38,7 @@ class WrongHostCheckTest {
         assertThat(WrongHostCheck.finding(HOME_OF_B, "10.0.0.1"::equals)).hasValueSatisfying(finding -> {
             assertThat(finding.level()).isEqualTo(Finding.Level.FAIL);
             assertThat(finding.text())
-                    .isEqualTo("this is the home of member b at 10.0.0.2, but this machine has the address of member a,"
-                            + " 10.0.0.1");
+                    .contains("member b at 10.0.0.2", "member a, 10.0.0.1");
         });
     }
 

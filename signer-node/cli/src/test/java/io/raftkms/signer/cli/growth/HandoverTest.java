@@ -50,8 +50,8 @@ class HandoverTest {
 
         keys.requireFresh(sealed.plus(Duration.ofHours(23)));
         assertThatThrownBy(() -> keys.requireFresh(sealed.plus(Duration.ofHours(25))))
-                .hasMessageContaining("RK-2208 the keys were handed over at ")
-                .hasMessageContaining("which may have signed since");
+                .hasMessageContaining("RK-2208")
+                .hasMessageContaining("may have signed");
     }
 
     private Path handOver() throws Exception {

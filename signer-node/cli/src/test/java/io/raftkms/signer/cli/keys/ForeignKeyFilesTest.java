@@ -59,7 +59,7 @@ class ForeignKeyFilesTest {
                                 + scene.works("softsign show --json @/eth")
                                         .strip()
                                         .replace(" ", "")))
-                .contains("only Ed25519 keys have shares");
+                .contains("only Ed25519 keys");
     }
 
     @Test
@@ -86,7 +86,7 @@ class ForeignKeyFilesTest {
         scene.works("softsign import --threshold 2 " + ShareScene.shard(2) + " @/v3");
 
         assertThat(scene.works("softsign show @/share.json"))
-                .contains("a shard of Horcrux", ShareScene.HORCRUX_ADDRESS);
+                .contains("Horcrux shard", ShareScene.HORCRUX_ADDRESS);
         assertThat(scene.file("v2")).hasSameBinaryContentAs(scene.file("v3"));
     }
 

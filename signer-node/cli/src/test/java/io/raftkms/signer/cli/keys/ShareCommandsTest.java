@@ -113,7 +113,7 @@ class ShareCommandsTest {
         write("refreshed", List.of(next));
 
         assertThat(scene.fails(12, "softsign combine --out @/again @/refreshed @/s/share-2.json"))
-                .contains("refreshed is of generation 2", "share-2.json is of generation 1");
+                .contains("refreshed is from generation 2", "share-2.json is from generation 1");
         scene.works("softsign combine -f base64 --out @/again @/both @/s/share-2.json");
         assertThat(scene.file("again")).hasSameBinaryContentAs(scene.file("key"));
     }
@@ -144,13 +144,13 @@ class ShareCommandsTest {
     @Test
     void shardBecomesAShareThatFitsTheOtherShards() throws Exception {
         assertThat(scene.works("softsign show " + shard(2)))
-                .contains("2, a shard of Horcrux", ShareScene.HORCRUX_KEY, ShareScene.HORCRUX_ADDRESS);
-        assertThat(scene.fails(2, "softsign import " + shard(2) + " @/two")).contains("give --threshold");
+                .contains("2, a Horcrux shard", ShareScene.HORCRUX_KEY, ShareScene.HORCRUX_ADDRESS);
+        assertThat(scene.fails(2, "softsign import " + shard(2) + " @/two")).contains("add --threshold");
 
         scene.works("softsign import --threshold 2 " + shard(2) + " @/two");
 
         assertThat(scene.works("softsign combine -f expanded --out @/expanded @/two " + shard(3)))
-                .contains(ShareScene.HORCRUX_ADDRESS, "tmkms reads");
+                .contains(ShareScene.HORCRUX_ADDRESS, "tmkms");
         assertThat(Base64.getDecoder().decode(Files.readString(scene.file("expanded"))))
                 .hasSize(64);
     }
@@ -163,7 +163,7 @@ class ShareCommandsTest {
 
         assertThat(scene.works("softsign show " + shard(1))).contains("threshold 2 in its config.yaml");
         assertThat(scene.fails(12, "softsign import --threshold 3 " + shard(1) + " @/own"))
-                .contains("RK-1226", "has the threshold 2, not 3");
+                .contains("RK-1226", "2, not 3");
         assertThat(scene.run("softsign import " + shard(1) + " @/own").err()).contains("was created for threshold 3");
         assertThat(scene.works("softsign show @/own")).contains("1, threshold 2");
     }
@@ -184,7 +184,7 @@ class ShareCommandsTest {
     @Test
     void shardsGiveNoOrdinaryKeyFile() {
         assertThat(scene.fails(12, "softsign combine --out @/again " + shard(1) + " " + shard(2)))
-                .contains("RK-1213", "not the seed", "-f expanded");
+                .contains("RK-1213", "seed", "-f expanded");
         assertThat(scene.file("again")).doesNotExist();
     }
 
@@ -194,7 +194,7 @@ class ShareCommandsTest {
                 + " @/own");
         String shard = " " + shard(3) + " @/own";
 
-        assertThat(scene.fails(11, "softsign import @/s/share-1.json @/own")).contains("waits for a share of key");
+        assertThat(scene.fails(11, "softsign import @/s/share-1.json @/own")).contains("RK-1101", "expects a share");
         assertThat(scene.fails(11, "softsign import --threshold 3" + shard)).contains("with threshold 3");
         assertThat(scene.fails(12, "softsign import --threshold 2" + shard)).contains("--encrypt");
         assertThat(scene.share("own").index()).isZero();

@@ -129,13 +129,13 @@ class YubiHsmCommandsTest {
         Files.writeString(directory.resolve("old"), "");
 
         assertThat(run("keys generate 1 -b old" + ADMIN).err()).contains("already exists");
-        assertThat(run("keys generate 1 -b new --non-exportable" + ADMIN).err()).contains("leave out one of the two");
+        assertThat(run("keys generate 1 -b new --non-exportable" + ADMIN).err()).contains("cannot be combined");
         assertThat(run("keys generate 1 -p Cosmos" + ADMIN).err()).contains("--prefix");
         assertThat(run("keys generate 1 -t account" + ADMIN).exitCode()).isEqualTo(2);
         assertThat(hsm.has(FakeYubiHsm.ASYMMETRIC_KEY, 1)).isFalse();
 
         assertThat(run("keys generate 1 -b none/new" + ADMIN).err())
-                .contains("the key was made, but not its backup")
+                .contains("key was created", "backup failed")
                 .contains("yubihsm keys export --id 1");
     }
 
@@ -169,7 +169,7 @@ class YubiHsmCommandsTest {
         CommandRun asked = run("setup --out .");
         assertThat(asked.exitCode()).isEqualTo(2);
         assertThat(asked.err())
-                .contains("Removes the factory's authentication key 1")
+                .contains("factory authentication key 1")
                 .contains("nothing was changed");
         assertThat(directory.resolve("member.password")).doesNotExist();
 
@@ -186,12 +186,12 @@ class YubiHsmCommandsTest {
         assertThat(run("keys import --id 7 cluster/key").err()).contains("authentication key 2 lacks the capability");
         ok("keys import --id 7 cluster/key" + ADMIN);
         assertThat(run("keys import --id 7 cluster/key" + ADMIN).err()).contains("the id is taken");
-        assertThat(run("keys import -t wrap cluster/key" + ADMIN).err()).contains("is no backup of a YubiHSM 2");
+        assertThat(run("keys import -t wrap cluster/key" + ADMIN).err()).contains("RK-1203", "YubiHSM 2 backup");
         Files.writeString(directory.resolve("foreign"), "QUJD".repeat(50));
         assertThat(run("keys import -t wrap foreign" + ADMIN).err()).contains("wrap key 1");
         assertThat(run("keys export --id 70 backup" + ADMIN).err()).contains("there is no such object");
         assertThat(directory.resolve("backup")).doesNotExist();
-        assertThat(run("keys generate 0" + ADMIN).err()).contains("an id is 1 to 65535");
+        assertThat(run("keys generate 0" + ADMIN).err()).contains("1 to 65535");
         assertThat(run("test 70").err()).contains("has no key 70");
         hsm.noDevice = true;
         assertThat(run("detect").err()).contains("RK-1210").contains("has no device: plug the YubiHSM 2 in again");

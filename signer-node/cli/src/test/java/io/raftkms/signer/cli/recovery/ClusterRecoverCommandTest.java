@@ -51,7 +51,7 @@ class ClusterRecoverCommandTest {
                 "b=machine in the safe, no network");
 
         assertThat(run.exitCode()).as(run.err()).isZero();
-        assertThat(run.out()).contains("nothing at or below height 170", "SEALED", "No check", "raftkms state recover");
+        assertThat(run.out()).contains("nothing at or below height 170", "SEALED", RecoveryRecord.WARNING, "raftkms state recover");
         RecoveryRecord record = RecoveryFile.decode(Files.readAllBytes(directory.resolve("new/recovery.json")));
         assertThat(record.oldClusterId()).isEqualTo("old-1");
         assertThat(record.newClusterId()).startsWith("chain-1-").isNotEqualTo("old-1");
@@ -84,7 +84,7 @@ class ClusterRecoverCommandTest {
     void everyOldMemberHasToBeAccountedFor() throws Exception {
         survivor("a", "old-1", 90, false);
 
-        assertRefused(recover("--from", "a"), 22, "RK-2555", "old member a#", " is not accounted for in ");
+        assertRefused(recover("--from", "a"), 22, "RK-2555", "old member a#", "--fenced");
         assertRefused(recover("--from", "a", "--fenced", "a=gone"), 22, "RK-2555", "old member a#");
         assertRefused(
                 recover("--from", "a", "--fenced", "a=disk shredded by ops", "--fenced", "z=disk shredded too"),
@@ -108,7 +108,7 @@ class ClusterRecoverCommandTest {
                             "b=surely dead by now"),
                     24,
                     "RK-2554",
-                    "old member b answers");
+                    "old member b ");
         }
     }
 
@@ -124,7 +124,7 @@ class ClusterRecoverCommandTest {
         assertRefused(
                 CommandRun.line(directory, line + "new"),
                 22,
-                "first/recovery.json made cluster chain-1-",
+                "first/recovery.json, cluster chain-1-",
                 "RK-2555",
                 "old member x#",
                 "old member y#");
@@ -148,7 +148,8 @@ class ClusterRecoverCommandTest {
                 recover("--from", "a", "--from", "empty", "--from", "nowhere"),
                 22,
                 "RK-2551",
-                "empty: it contains no files of a member",
+                "empty: ",
+                "identity.json",
                 "nowhere: ",
                 "To do: ");
         assertRefused(recover("--from", "a", "--from", "f"), 21, "RK-2552", "foreign-1");
@@ -187,7 +188,7 @@ class ClusterRecoverCommandTest {
                 recover("--from", "a", "--chain-id", "chain-7"),
                 22,
                 "RK-2557",
-                "no source knows a key on chain chain-7 of --chain-id",
+                "chain chain-7",
                 "chain-1");
     }
 

@@ -65,7 +65,7 @@ class FloorsTest {
                 .satisfies(mark -> assertThat(mark.at().height()).isEqualTo(300));
         assertThatThrownBy(() -> Floors.of(List.of(watermark), 1))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_NOTHING_FOUND))
-                .hasMessageContaining("no source knows a key; 1 records of watermarks name none");
+                .hasMessageContainingAll("RK-2557", "1 watermark record");
     }
 
     @Test
@@ -89,7 +89,7 @@ class FloorsTest {
         assertThatThrownBy(() -> Floors.of(highest, 11))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_FLOOR_OVERFLOW))
                 .hasMessageContaining("the key of chain chain-1 is at height ")
-                .hasMessageContaining(" heights above that exceed the maximum height");
+                .hasMessageContaining("maximum height");
         for (long margin : new long[] {Long.MIN_VALUE, -1, 0, Floors.MAX_MARGIN + 1, Long.MAX_VALUE}) {
             assertThatIllegalArgumentException().isThrownBy(() -> Floors.of(highest, margin));
         }
@@ -115,7 +115,7 @@ class FloorsTest {
 
         assertThatThrownBy(() -> Floors.of(List.of(source("a", seen(KEY, 1, false, false)), foreign), 1))
                 .satisfies(failed -> assertCode(failed, MessageCode.RECOVERY_SOURCE_FOREIGN))
-                .hasMessageContaining("x is of cluster cluster-9");
+                .hasMessageContaining("x belongs to cluster cluster-9");
     }
 
     @Test

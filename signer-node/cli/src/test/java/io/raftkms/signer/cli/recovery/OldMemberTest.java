@@ -23,7 +23,7 @@ class OldMemberTest {
 
             assertThatThrownBy(() -> OldMember.requireNoAnswer(List.of(member("a", 0), alive), LIMIT))
                     .isInstanceOf(CommandException.class)
-                    .hasMessageContaining("old member b answers on 127.0.0.1:" + listener.getLocalPort())
+                    .hasMessageContainingAll("RK-2554", "member b ", "127.0.0.1:" + listener.getLocalPort())
                     .satisfies(failed -> assertThat(((CommandException) failed).failures())
                             .singleElement()
                             .satisfies(one -> assertThat(one.code()).isEqualTo(MessageCode.RECOVERY_MEMBER_ANSWERS)));

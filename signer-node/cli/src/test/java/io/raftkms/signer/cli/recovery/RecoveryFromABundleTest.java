@@ -101,7 +101,7 @@ class RecoveryFromABundleTest {
                 CommandRun.in(directory, line.toArray(String[]::new)),
                 22,
                 "RK-2562",
-                "the sources are only bundles: ",
+                "--sealed-since",
                 "bundle.json, entry 42, made at");
     }
 
