@@ -57,7 +57,7 @@ public final class Bls12381 {
      */
     public static byte[] sign(byte[] secret, byte[] message) {
         if (!isSecret(secret)) {
-            throw new IllegalArgumentException("not a private key of BLS12-381");
+            throw new IllegalArgumentException("not a valid BLS12-381 private key");
         }
         return Loaded.LIBRARY.sign(secret, message);
     }
@@ -68,7 +68,7 @@ public final class Bls12381 {
      */
     public static Optional<String> slownessWarning() {
         return Loaded.FAILURE.map(
-                cause -> "BLS signatures are slow on this host, because the library blst cannot be loaded: " + cause);
+                cause -> "BLS signing is slow on this host because the blst library cannot be loaded: " + cause);
     }
 
     /**

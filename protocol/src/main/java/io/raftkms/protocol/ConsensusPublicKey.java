@@ -19,7 +19,7 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
     public ConsensusPublicKey {
         if (bytes.size() != type.publicKeyBytes()) {
             throw new IllegalArgumentException(
-                    type + " public key has " + type.publicKeyBytes() + " bytes, not " + bytes.size());
+                    type + " public key must have " + type.publicKeyBytes() + " bytes, not " + bytes.size());
         }
     }
 
@@ -35,7 +35,7 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
             return ofBytes(bytes);
         }
         KeyType type = KeyType.named(hex.substring(0, colon).toLowerCase(Locale.ROOT))
-                .orElseThrow(() -> new IllegalArgumentException("the text before the colon names no key type"));
+                .orElseThrow(() -> new IllegalArgumentException("the text before the colon is not a known key type"));
         return new ConsensusPublicKey(type, bytes);
     }
 
@@ -49,7 +49,8 @@ public record ConsensusPublicKey(KeyType type, ByteString bytes) {
                 .filter(type -> type.publicKeyBytes() == bytes.size() && !needsName(type))
                 .findFirst()
                 .map(type -> new ConsensusPublicKey(type, bytes))
-                .orElseThrow(() -> new IllegalArgumentException("no public key has " + bytes.size() + " bytes"));
+                .orElseThrow(() -> new IllegalArgumentException("no supported key type has a public key of "
+                        + bytes.size() + " bytes"));
     }
 
     private static boolean needsName(KeyType type) {

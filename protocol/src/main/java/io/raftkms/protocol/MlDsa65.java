@@ -67,7 +67,7 @@ public final class MlDsa65 {
             signer.update(message, 0, message.length);
             return signer.generateSignature();
         } catch (CryptoException e) {
-            throw new IllegalStateException("ML-DSA-65 gave no signature", e);
+            throw new IllegalStateException("ML-DSA-65 signing failed", e);
         } finally {
             key.destroy();
         }

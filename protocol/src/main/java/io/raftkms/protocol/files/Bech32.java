@@ -24,15 +24,16 @@ public record Bech32(String prefix, ByteString groups) {
      */
     public Bech32 {
         if (!isPrefix(prefix)) {
-            throw new IllegalArgumentException("a bech32 prefix is 1 to 83 visible characters without capitals");
+            throw new IllegalArgumentException("a bech32 prefix must have 1 to 83 visible characters and no uppercase"
+                    + " letters");
         }
         if (prefix.length() + 1 + groups.size() + CHECKSUM_GROUPS > MAX_CHARS) {
             throw new IllegalArgumentException(
-                    "bech32 text is at most " + MAX_CHARS + " characters long: shorten the prefix");
+                    "bech32 text must be at most " + MAX_CHARS + " characters long: shorten the prefix");
         }
         for (int i = 0; i < groups.size(); i++) {
             if (groups.byteAt(i) < 0 || groups.byteAt(i) > 31) {
-                throw new IllegalArgumentException("a bech32 group has five bits");
+                throw new IllegalArgumentException("a bech32 group must fit in five bits");
             }
         }
     }

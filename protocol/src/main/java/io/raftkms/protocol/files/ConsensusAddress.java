@@ -23,7 +23,7 @@ public record ConsensusAddress(ByteString bytes) {
 
     public ConsensusAddress {
         if (bytes.size() != BYTES) {
-            throw new IllegalArgumentException("an address has " + BYTES + " bytes, not " + bytes.size());
+            throw new IllegalArgumentException("an address must have " + BYTES + " bytes, not " + bytes.size());
         }
     }
 

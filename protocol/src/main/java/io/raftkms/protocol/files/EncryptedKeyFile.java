@@ -103,7 +103,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         // The two lines could share their dashes.
         int end = text.indexOf(END, body);
         if (end < 0) {
-            throw damaged("a file without its end");
+            throw damaged("a truncated file");
         }
         String base64 = text.substring(body, end).replaceAll("\\s", "");
         byte[] der = decoded(base64);
@@ -112,12 +112,12 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             ScryptAes encryption = ScryptAes.of(info.getEncryptionAlgorithm());
             ByteString ciphertext = ByteString.copyFrom(info.getEncryptedData());
             if (ciphertext.isEmpty() || ciphertext.size() % ScryptAes.BLOCK != 0) {
-                throw damaged("a key that was cut");
+                throw damaged("a truncated key");
             }
             return new EncryptedKeyFile(encryption, ciphertext, publicKey(text.substring(0, begin)));
         } catch (IOException | RuntimeException e) {
             // Bouncy Castle has no exception of its own for what it cannot read.
-            throw damaged("base64 of damaged content");
+            throw damaged("damaged content inside the base64 text");
         }
     }
 
@@ -140,13 +140,14 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 FileKind.ENCRYPTED_KEY,
                 FileProblem.WRONG_PASSPHRASE,
                 "",
-                "a passphrase that does not open it",
-                "the one with which it was encrypted");
+                "a wrong passphrase",
+                "the passphrase that was used to encrypt the file");
     }
 
     static FileFormatException damaged(String found) {
         return new FileFormatException(
-                FileKind.ENCRYPTED_KEY, FileProblem.MALFORMED, "", found, "a whole encrypted private key in PEM");
+                FileKind.ENCRYPTED_KEY, FileProblem.MALFORMED, "", found, "an intact encrypted private key in PEM"
+                        + " format");
     }
 
     /**
@@ -176,7 +177,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
             SecretSeed seed = type == KeyType.ED25519 ? Ed25519Pkcs8.parse(plain) : OtherPkcs8.parse(type, plain);
             if (publicKey.isPresent() && !publicKey.get().equals(seed.publicKey())) {
                 seed.destroy();
-                throw damaged("a private key that does not belong to the public key above it");
+                throw damaged("a private key that does not match the public key in the file");
             }
             return seed;
         } finally {
@@ -257,7 +258,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                     number(scrypt.getObjectAt(3)),
                     octets(cipher.getParameters()));
             if (read.iv.size() != BLOCK || Integer.bitCount(read.cost) != 1 || read.cost == 1) {
-                throw new IllegalArgumentException("no parameters of scrypt and AES");
+                throw new IllegalArgumentException("invalid scrypt or AES parameters");
             }
             read.requireAffordable();
             return read;
@@ -271,7 +272,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                         FileProblem.BAD_VALUE,
                         "",
                         "encryption with " + AlgorithmName.of(found),
-                        "scrypt and AES-256-CBC, as openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc writes it");
+                        "scrypt and AES-256-CBC, as written by openssl pkcs8 -topk8 -scrypt -v2 aes-256-cbc");
             }
         }
 
@@ -279,7 +280,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
         private static int number(ASN1Encodable value) {
             BigInteger number = ASN1Integer.getInstance(value).getPositiveValue();
             if (number.signum() == 0) {
-                throw new IllegalArgumentException("zero is no parameter of scrypt");
+                throw new IllegalArgumentException("scrypt parameters must not be zero");
             }
             return number.bitLength() <= 30 ? number.intValue() : 1 << 30;
         }
@@ -390,7 +391,7 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 throw otherKey(plain, algorithm);
             }
             if (!endsWithPadding(plain)) {
-                throw EncryptedKeyFile.damaged("a damaged key behind the right passphrase");
+                throw EncryptedKeyFile.damaged("a damaged key (the passphrase is correct)");
             }
             return SecretSeed.copyOf(plain, HEAD.length, HEAD.length + SecretSeed.BYTES);
         }
@@ -428,9 +429,10 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 String name = AlgorithmName.of(
                         AlgorithmIdentifier.getInstance(in.readObject()).getAlgorithm());
                 return new FileFormatException(
-                        FileKind.ENCRYPTED_KEY, FileProblem.UNSUPPORTED_KEY, "", "a key of " + name, "an Ed25519 key");
+                        FileKind.ENCRYPTED_KEY, FileProblem.UNSUPPORTED_KEY, "", "a key of type "
+                                + name, "an Ed25519 key");
             } catch (IOException | RuntimeException e) {
-                return EncryptedKeyFile.damaged("a damaged key behind the right passphrase");
+                return EncryptedKeyFile.damaged("a damaged key (the passphrase is correct)");
             }
         }
     }
@@ -462,12 +464,12 @@ public record EncryptedKeyFile(ScryptAes encryption, ByteString ciphertext, Opti
                 throw wrongPassphrase();
             }
             if (plain.length <= frame.length) {
-                throw damaged("a key that was cut");
+                throw damaged("a truncated key");
             }
             byte[] secret = Arrays.copyOfRange(plain, frame.length - SecretSeed.length(type), frame.length);
             try {
                 return SecretSeed.of(type, secret)
-                        .orElseThrow(() -> damaged("a damaged key behind the right passphrase"));
+                        .orElseThrow(() -> damaged("a damaged key (the passphrase is correct)"));
             } finally {
                 Arrays.fill(secret, (byte) 0);
             }

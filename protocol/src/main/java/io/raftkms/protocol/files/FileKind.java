@@ -47,7 +47,7 @@ public enum FileKind {
                     this, FileProblem.TOO_LARGE, "", content.length + " bytes", "at most " + maxBytes + " bytes");
         }
         if (content.length == 0) {
-            throw new FileFormatException(this, FileProblem.MALFORMED, "", "an empty file", "its content");
+            throw new FileFormatException(this, FileProblem.MALFORMED, "", "an empty file", "a file with content");
         }
     }
 

@@ -48,7 +48,7 @@ public final class HorcruxShardFile {
         ConsensusPublicKey key = publicKey(file, v2 ? "pub_key" : "pubKey");
         int id = (int) file.plainNumber("id", KeyShare.HIGHEST_INDEX);
         if (id == 0) {
-            throw file.bad("id", "0", "the cosigner's shardID, from 1");
+            throw file.bad("id", "0", "the cosigner's shardID, which is 1 or higher");
         }
         byte[] shard = base64(file, field);
         try {
@@ -57,7 +57,7 @@ public final class HorcruxShardFile {
             }
             return KeyShare.of(key, threshold, id, 1, shard);
         } catch (IllegalArgumentException e) {
-            throw file.bad(field, "bytes that are no share", "the shard as Horcrux wrote it");
+            throw file.bad(field, "an invalid key share", "an unmodified Horcrux shard");
         } finally {
             Arrays.fill(shard, (byte) 0);
         }
@@ -81,11 +81,11 @@ public final class HorcruxShardFile {
                 return new ConsensusPublicKey(KeyType.ED25519, encoded.substring(prefix.size()));
             }
         }
-        throw file.error(FileProblem.BAD_VALUE, field, "other bytes", "an Ed25519 public key as Horcrux writes it");
+        throw file.error(FileProblem.BAD_VALUE, field, "unrecognized bytes", "an Ed25519 public key in the Horcrux format");
     }
 
     private static byte[] base64(JsonFields file, String field) throws FileFormatException {
         return Base64Text.decode(file.text(field, "base64").getBytes(StandardCharsets.UTF_8))
-                .orElseThrow(() -> file.bad(field, "a text that is not base64", "base64"));
+                .orElseThrow(() -> file.bad(field, "text that is not base64", "base64"));
     }
 }

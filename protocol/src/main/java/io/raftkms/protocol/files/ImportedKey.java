@@ -57,7 +57,7 @@ public final class ImportedKey {
                 Optional<SecretSeed> secret = SecretSeed.of(type, bytes);
                 Arrays.fill(bytes, (byte) 0);
                 return secret.orElseThrow(
-                        () -> notOfType(FileProblem.BAD_VALUE, "32 bytes that are no such key", type));
+                        () -> notOfType(FileProblem.BAD_VALUE, "32 bytes that are not valid for the key type", type));
             }
         }
         text.seed().ifPresent(SecretSeed::destroy);

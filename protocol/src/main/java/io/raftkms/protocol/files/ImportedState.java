@@ -48,19 +48,19 @@ public sealed interface ImportedState {
         if (file.last().isPresent()) {
             return ofSigned(file, file.last().get(), chainId, key);
         }
-        return new FloorOnly(file.at(), "the " + file.kind() + " holds no sign bytes");
+        return new FloorOnly(file.at(), "the " + file.kind() + " contains no sign bytes");
     }
 
     private static ImportedState ofSigned(StateFile file, Signed last, String chainId, ConsensusPublicKey key) {
         boolean verified = SignatureVerifier.of(key).verifies(last.signBytes(), last.signature());
         if (!verified && !(file instanceof HorcruxStateFile)) {
-            return new Foreign("its last signature is not by key " + ConsensusAddress.of(key)
-                    + ": it is the file of another validator, or was changed");
+            return new Foreign("its last signature was not created by key " + ConsensusAddress.of(key)
+                    + ": the file belongs to a different validator or was modified");
         }
         Optional<CanonicalMessage> message = CanonicalMessage.parse(last.signBytes());
         Optional<HeightRoundStep> signedAt = message.flatMap(CanonicalMessage::at);
         if (signedAt.isEmpty()) {
-            return new FloorOnly(file.at(), "its sign bytes are no vote or proposal");
+            return new FloorOnly(file.at(), "its sign bytes are not a vote or proposal");
         }
         if (!message.get().chainId().equals(chainId)) {
             return new Foreign("its last signature is for chain "
@@ -68,12 +68,15 @@ public sealed interface ImportedState {
         }
         if (!signedAt.get().equals(file.at())) {
             return new Foreign(
-                    "it says " + file.at() + ", but its last signature is for " + signedAt.get() + ": it was changed");
+                    "it states position "
+                            + file.at() + ", but its last signature is for " + signedAt.get() + ": the file was"
+                            + " modified");
         }
         // The signature in the file of a Horcrux share is only a part of one, and verifies under no key. Whoever
         // knows the file's name has to ask HorcruxStateFile.whyForeign as well.
         return verified
                 ? new Reusable(file.at(), last.signBytes())
-                : new FloorOnly(file.at(), "its signature may be that of a share, which proves no key");
+                : new FloorOnly(file.at(), "its signature may be a signature share, which does not prove which key"
+                        + " signed");
     }
 }

@@ -71,7 +71,7 @@ final class JsonFields {
                 FileProblem.MALFORMED,
                 "",
                 "text that is not JSON" + where,
-                "one JSON object with every field once, and nothing after it");
+                "one JSON object with no duplicate fields and nothing after it");
     }
 
     /** The same object as another kind of file, once the kind is known. */
@@ -126,7 +126,7 @@ final class JsonFields {
 
     /** A whole number in quotes, as Go and Rust write 64-bit numbers. */
     long quotedNumber(String field, long max) throws FileFormatException {
-        String expected = "a whole number from 0 to " + max + " in quotes";
+        String expected = "an integer from 0 to " + max + " in quotes";
         String text = text(field, expected);
         if (!WHOLE_NUMBER.matcher(text).matches()) {
             throw bad(field, "the text " + PrintableText.quote(text), expected);
@@ -136,7 +136,7 @@ final class JsonFields {
 
     /** A whole number without quotes. */
     long plainNumber(String field, long max) throws FileFormatException {
-        String expected = "a whole number from 0 to " + max + " without quotes";
+        String expected = "an integer from 0 to " + max + " without quotes";
         JsonNode value = present(field, expected);
         if (!value.isIntegralNumber()) {
             throw bad(field, describe(kind, value), expected);
@@ -174,7 +174,7 @@ final class JsonFields {
             case NULL -> "null";
             case BOOLEAN -> "true or false";
             case NUMBER -> kind.secret() ? "a number" : "the number " + value.asText();
-            case STRING -> kind.secret() ? "a text" : "the text " + PrintableText.quote(value.textValue());
+            case STRING -> kind.secret() ? "a string" : "the text " + PrintableText.quote(value.textValue());
             default -> "nothing";
         };
     }

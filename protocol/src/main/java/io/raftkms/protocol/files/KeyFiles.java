@@ -13,7 +13,7 @@ import java.util.Optional;
  * base64 of a 32-byte seed; anything that editors add around it is ignored.
  */
 public final class KeyFiles {
-    private static final String EXPECTED = "base64 of " + SecretSeed.BYTES + " bytes, an Ed25519 seed";
+    private static final String EXPECTED = "base64 of " + SecretSeed.BYTES + " bytes (an Ed25519 seed)";
 
     private KeyFiles() {}
 
@@ -21,21 +21,21 @@ public final class KeyFiles {
         boolean shard = HorcruxShardFile.isShard(content);
         if (shard || ShareFile.isShareFile(content)) {
             String found =
-                    shard ? "a shard of Horcrux, which is one share of a key" : "a share file of a threshold key";
+                    shard ? "a Horcrux shard (one share of a key)" : "a share file of a threshold key";
             throw new FileFormatException(kind, FileProblem.OTHER_KIND, "", found, "a whole key");
         }
     }
 
     /** The error for a file that is no share file, though one is expected: says what it is. */
     static FileFormatException noShareFile(byte[] content) {
-        String expected = "a share, as softsign split writes it";
+        String expected = "a share file created by softsign split";
         if (HorcruxShardFile.isShard(content)) {
             return new FileFormatException(
                     FileKind.KEY_SHARE,
                     FileProblem.OTHER_KIND,
                     "",
-                    "a shard of Horcrux",
-                    "a share file; softsign import --threshold T creates one from it");
+                    "a Horcrux shard",
+                    "a share file; softsign import --threshold T converts the shard");
         }
         if (hasPrivateKeyField(content)
                 && NodeIdentityFile.in(FileKind.KEY_SHARE, content).isPresent()) {
@@ -112,21 +112,22 @@ public final class KeyFiles {
     /** The error for any other text: says what the text is, and which command turns it into a softsign key file. */
     static FileFormatException refusal(FileKind kind, KeyText text) {
         return switch (text.form()) {
-            case SEED_AND_PUBLIC_KEY -> refusal(kind, text, "softsign import", "creates one from it");
+            case SEED_AND_PUBLIC_KEY -> refusal(kind, text, "softsign import", "converts the file");
             case JSON ->
                 refusal(
                         kind,
                         text,
                         "softsign import",
-                        "creates one from it, or set key_format = \"json\" to read it as it is");
-            case HEX -> refusal(kind, text, "softsign import -f hex", "creates one from it, if it is the private key");
+                        "converts the file. To use the file without converting it, set key_format = \"json\"");
+            case HEX -> refusal(kind, text, "softsign import -f hex", "converts the file, but first make sure that it"
+                    + " contains the private key");
             case ETHEREUM ->
                 new FileFormatException(
                         kind,
                         FileProblem.UNSUPPORTED_KEY,
                         "",
                         text.found(),
-                        "a file that names the key's type; softsign import --algorithm TYPE creates one from it");
+                        "a file that states the key type; softsign import --algorithm TYPE converts the file");
             default -> new FileFormatException(kind, problem(text), "", text.found(), EXPECTED);
         };
     }
@@ -142,7 +143,8 @@ public final class KeyFiles {
      */
     private static FileFormatException noIdentity(KeyText text) {
         return new FileFormatException(
-                FileKind.IDENTITY_KEY, problem(text), "", text.found(), EXPECTED + " that is not a validator's key");
+                FileKind.IDENTITY_KEY, problem(text), "", text.found(), EXPECTED + ", which must not be a validator's"
+                        + " key");
     }
 
     private static FileProblem problem(KeyText text) {

@@ -59,11 +59,11 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
     }
 
     private static KeyText ofBytes(byte[] bytes, boolean hex) {
-        String found = (hex ? "hexadecimal digits of " : "base64 of ") + bytes.length + " bytes";
+        String found = (hex ? "hexadecimal encoding of " : "base64 of ") + bytes.length + " bytes";
         if (bytes.length == SecretSeed.BYTES) {
             Optional<SecretSeed> seed = Optional.of(SecretSeed.copyOf(bytes));
             return hex
-                    ? new KeyText(Form.HEX, found + ", a seed or a public key", seed)
+                    ? new KeyText(Form.HEX, found + " (a seed or a public key)", seed)
                     : new KeyText(Form.SEED, found, seed);
         }
         return bytes.length == TWO_SEEDS ? of64Bytes(bytes, found) : without(Form.OTHER, found);
@@ -82,11 +82,11 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         Arrays.fill(second, (byte) 0);
         if (publicKey) {
             return new KeyText(
-                    Form.SEED_AND_PUBLIC_KEY, found + " in Go's form (seed, then public key)", Optional.of(seed));
+                    Form.SEED_AND_PUBLIC_KEY, found + " in Go's format (seed, then public key)", Optional.of(seed));
         }
         seed.destroy();
         return without(
-                Form.EXPANDED, found + ", perhaps tmkms' expanded secret (which Go's seed and public key is not)");
+                Form.EXPANDED, found + " (possibly a tmkms expanded secret; not a seed followed by its public key)");
     }
 
     /**
@@ -121,19 +121,19 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
 
         static String describe(byte[] text) {
             if (text.length == 0) {
-                return "nothing but white space";
+                return "only whitespace";
             }
             if (EncryptedKeyFile.isEncryptedKey(text)) {
                 return "an encrypted private key";
             }
             if (indexOf(text, PEM) == 0) {
-                return "PEM text, as other programs export account and TLS keys";
+                return "PEM text (possibly an account key or a TLS key)";
             }
             if (indexOf(text, HEX_MARK) == 0 && isHex(Arrays.copyOfRange(text, HEX_MARK.length, text.length))) {
-                return "hexadecimal digits after 0x, as Ethereum keys are written, which are not Ed25519";
+                return "hexadecimal digits with a 0x prefix (the format of Ethereum keys, which are not Ed25519)";
             }
             if (words(text) >= FEWEST_WORDS) {
-                return "the words of a mnemonic";
+                return "a mnemonic phrase";
             }
             if (indexOf(text, BECH32_KEY) > 0 && !containsCapital(text)) {
                 return "a public key in bech32";
@@ -144,14 +144,14 @@ record KeyText(Form form, String found, Optional<SecretSeed> seed) {
         private static String brokenBase64(byte[] text) {
             for (byte b : text) {
                 if (b < ' ' && !StrippedText.isBlank(b)) {
-                    return "binary data, not base64";
+                    return "binary data";
                 }
                 boolean letter = b >= 'a' && b <= 'z' || b >= 'A' && b <= 'Z' || b >= '0' && b <= '9';
                 if (!letter && b != '+' && b != '/' && b != '=') {
                     return "text that is not base64";
                 }
             }
-            return text.length + " characters that are not whole base64, cut or mistyped";
+            return text.length + " characters of truncated or mistyped base64";
         }
 
         /** The number of lower-case words; 0 if the text contains anything else. */

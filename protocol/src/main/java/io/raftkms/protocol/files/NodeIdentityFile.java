@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 final class NodeIdentityFile {
     static final String FOUND =
-            "the identity.json of cosmos/kms or a node_key.json, which only identifies a connection";
+            "a connection identity key (the identity.json of cosmos/kms or a node_key.json)";
 
     private NodeIdentityFile() {}
 
@@ -30,7 +30,7 @@ final class NodeIdentityFile {
     static SecretSeed seed(JsonFields file) throws FileFormatException {
         JsonFields key = file.object("priv_key");
         if (PrivValidatorKeyFile.typeOf(key) != KeyType.ED25519) {
-            throw key.error(FileProblem.UNSUPPORTED_KEY, "type", "another type of key", "an Ed25519 key");
+            throw key.error(FileProblem.UNSUPPORTED_KEY, "type", "a different key type", "an Ed25519 key");
         }
         return PrivValidatorKeyFile.read(key, KeyType.ED25519).secret();
     }
@@ -42,6 +42,7 @@ final class NodeIdentityFile {
                 FileProblem.OTHER_KIND,
                 "",
                 FOUND,
-                expected + ". To keep the identity of cosmos/kms, name its file as secret_key in [[validator]]");
+                expected + ". To keep the identity of cosmos/kms, set secret_key in [[validator]] to its"
+                        + " identity.json");
     }
 }

@@ -81,9 +81,9 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         }
         Optional<String> other = Optional.empty();
         if (!file.has("priv_key") && file.has("height") && file.has("step")) {
-            other = Optional.of("the state of a signer, which holds no key");
+            other = Optional.of("a signer's state file");
         } else if (!file.has("priv_key") && (file.isText("key") || file.isText("value"))) {
-            other = Optional.of("a single key, perhaps a public one");
+            other = Optional.of("a single key (possibly a public key)");
         }
         if (other.isPresent()) {
             throw file.error(FileProblem.MALFORMED, "", other.get(), "the validator's priv_validator_key.json");
@@ -148,7 +148,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
             throw privateKey.bad(
                     "value",
                     "base64 of " + value.length + " bytes",
-                    "base64 of 64 bytes, the seed and then the public key");
+                    "base64 of 64 bytes (the seed followed by the public key)");
         }
         SecretSeed seed = SecretSeed.copyOf(value, 0, SecretSeed.BYTES);
         ConsensusPublicKey key = seed.ed25519PublicKey();
@@ -157,7 +157,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
             throw privateKey.error(
                     FileProblem.CONTRADICTION,
                     "value",
-                    "a second half that is not the public key of the first",
+                    "a public key that does not match the seed",
                     "base64 of the 32-byte seed followed by its public key");
         }
         return new PrivValidatorKeyFile(key, seed);
@@ -171,11 +171,11 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
                     "value", "base64 of " + value.length + " bytes", "base64 of the " + length + "-byte private key");
         }
         return new PrivValidatorKeyFile(SecretSeed.of(type, value)
-                .orElseThrow(() -> privateKey.bad("value", "bytes that are no such key", "a " + type + " key")));
+                .orElseThrow(() -> privateKey.bad("value", "an invalid private key", "a " + type + " key")));
     }
 
     private static FileFormatException unsupported(JsonFields privateKey, String type) {
-        String found = TYPE_NAME.matcher(type).matches() ? "a key of type " + type : "a text that names no key type";
+        String found = TYPE_NAME.matcher(type).matches() ? "a key of type " + type : "text that is not a key type";
         String known =
                 Arrays.stream(KeyType.values()).map(KeyTypeNames::ofPrivate).collect(Collectors.joining(", "));
         return privateKey.error(FileProblem.UNSUPPORTED_KEY, typeField(privateKey), found, "one of " + known);
@@ -197,18 +197,19 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         String type = KeyTypeNames.ofPublic(key.type());
         if (!KeyTypeNames.publicType(publicKey.text(field, type), key.bytes().size())
                 .equals(Optional.of(key.type()))) {
-            throw publicKey.error(FileProblem.CONTRADICTION, field, "another type than that of priv_key", type);
+            throw publicKey.error(FileProblem.CONTRADICTION, field, "a type that does not match priv_key", type);
         }
         if (!ByteString.copyFrom(base64(publicKey, "value")).equals(key.bytes())) {
             throw publicKey.error(
-                    FileProblem.CONTRADICTION, "value", "another key", "the public key that belongs to priv_key");
+                    FileProblem.CONTRADICTION, "value", "a different key", "the public key that belongs to priv_key");
         }
         String address = file.text("address", "40 hexadecimal digits");
         String computed = field.equals(AMINO_TYPE)
                 ? ConsensusAddress.of(key).bech32(ConsensusAddress.AMINO_PREFIX)
                 : ConsensusAddress.of(key).hex();
         if (!address.equalsIgnoreCase(computed)) {
-            throw file.error(FileProblem.CONTRADICTION, "address", "another address", computed + ", that of priv_key");
+            throw file.error(FileProblem.CONTRADICTION, "address", "a different address", computed + " (the address of"
+                    + " priv_key)");
         }
     }
 
@@ -216,7 +217,7 @@ public record PrivValidatorKeyFile(ConsensusPublicKey publicKey, SecretSeed secr
         String text = fields.text(field, "base64");
         byte[] ascii = text.getBytes(StandardCharsets.UTF_8);
         try {
-            return Base64Text.decode(ascii).orElseThrow(() -> fields.bad(field, "a text that is not base64", "base64"));
+            return Base64Text.decode(ascii).orElseThrow(() -> fields.bad(field, "text that is not base64", "base64"));
         } finally {
             Arrays.fill(ascii, (byte) 0);
         }

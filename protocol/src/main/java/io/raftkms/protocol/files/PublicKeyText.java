@@ -62,14 +62,14 @@ public final class PublicKeyText {
             throw new IllegalArgumentException(
                     e.problem() == FileProblem.MALFORMED
                             ? "this is not valid JSON; put it in single quotes for the shell"
-                            : "the JSON has no usable public key",
+                            : "the JSON contains no usable public key",
                     e);
         }
     }
 
     private static ConsensusPublicKey ofJson(JsonFields json) throws FileFormatException {
         if (json.has("priv_key")) {
-            throw new IllegalArgumentException("the JSON holds a private key; remove it from the shell's history");
+            throw new IllegalArgumentException("the JSON contains a private key; remove it from your shell history");
         }
         Optional<String> inner = WRAPPERS.stream().filter(json::isObject).findFirst();
         if (inner.isPresent()) {
@@ -83,7 +83,8 @@ public final class PublicKeyText {
         }
         ByteString bytes = bytes(value.substring(value.indexOf(':') + 1));
         KeyType type = KeyTypeNames.publicType(json.text(typeField.get(), "a type"), bytes.size())
-                .orElseThrow(() -> new IllegalArgumentException("the JSON names no type of consensus public key"));
+                .orElseThrow(() -> new IllegalArgumentException("the type in the JSON is not a consensus public key"
+                        + " type"));
         return new ConsensusPublicKey(type, bytes);
     }
 
@@ -95,13 +96,14 @@ public final class PublicKeyText {
                     .findFirst()
                     .map(prefix -> ConsensusPublicKey.ofBytes(amino.get().substring(prefix.size())))
                     .orElseThrow(
-                            () -> new IllegalArgumentException("this bech32 text is no key; an address is not enough"));
+                            () -> new IllegalArgumentException("this bech32 text is not a public key; an address is"
+                                    + " not enough"));
         }
         int digits = text.indexOf(':') + 1;
         ByteString bytes = bytes(text.substring(digits));
         if (bytes.size() == COMPRESSED_BLS_BYTES) {
             throw new IllegalArgumentException(
-                    "48 bytes may be a compressed BLS12-381 key; give its uncompressed form");
+                    "these 48 bytes may be a compressed BLS12-381 key; use the uncompressed form");
         }
         return ConsensusPublicKey.ofHex(
                 text.substring(0, digits) + HexFormat.of().formatHex(bytes.toByteArray()));

@@ -43,7 +43,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
 
     static SecretSeed copyOf(byte[] bytes, int from, int to) {
         if (to - from != BYTES) {
-            throw new IllegalArgumentException("a seed has " + BYTES + " bytes, not " + (to - from));
+            throw new IllegalArgumentException("a seed must have " + BYTES + " bytes, not " + (to - from));
         }
         return new SecretSeed(KeyType.ED25519, Arrays.copyOfRange(bytes, from, to));
     }
@@ -148,7 +148,7 @@ public final class SecretSeed implements Destroyable, AutoCloseable {
     /** For code that cannot use or store any other type. */
     void requireEd25519() {
         if (type != KeyType.ED25519) {
-            throw new IllegalStateException("the secret of a " + type + " key is no Ed25519 seed");
+            throw new IllegalStateException("the secret of a " + type + " key is not an Ed25519 seed");
         }
     }
 

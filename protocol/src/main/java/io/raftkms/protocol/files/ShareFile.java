@@ -69,7 +69,7 @@ public record ShareFile(
         ByteBuffer plain = ByteBuffer.allocate(shares.size() * (Long.BYTES + 2 + Byte.MAX_VALUE) + Sha256.BYTES);
         for (KeyShare share : shares) {
             if (!share.publicKey().equals(key) || shares.get(0).threshold() != threshold || share.index() != index) {
-                throw new IllegalArgumentException(share + " belongs into another file");
+                throw new IllegalArgumentException(share + " belongs in a different file");
             }
             byte[] value = share.value();
             plain.putLong(share.generation());
@@ -113,12 +113,13 @@ public record ShareFile(
         JsonFields json = JsonFields.parse(FileKind.KEY_SHARE, content);
         int version = (int) json.plainNumber("version", Integer.MAX_VALUE);
         if (version != ONE_THRESHOLD && version != SEVERAL_THRESHOLDS) {
-            throw json.bad("version", "another version", "version 1 or 2; a newer raftkms may have written it");
+            throw json.bad("version", "an unsupported version", "version 1 or 2; the file may have been written by a newer"
+                    + " raftkms");
         }
         json.allowOnly(List.of("format", "version", "public_key", "threshold", "index", "salt", "secret"));
         String hex = json.text("public_key", "64 hexadecimal digits");
         if (!hex.matches("[0-9A-Fa-f]{" + 2 * KeyType.ED25519.publicKeyBytes() + "}")) {
-            throw json.bad("public_key", "another text", "64 hexadecimal digits");
+            throw json.bad("public_key", "invalid text", "64 hexadecimal digits");
         }
         return new ShareFile(
                 version,
@@ -177,15 +178,15 @@ public record ShareFile(
                 FileKind.KEY_SHARE,
                 FileProblem.MALFORMED,
                 "",
-                "a file that was changed or cut",
-                "the file as raftkms wrote it");
+                "a modified or truncated file",
+                "an intact file written by raftkms");
     }
 
     private static ByteString bytes(JsonFields json, String field) throws FileFormatException {
         try {
             return ByteString.copyFrom(Base64.getDecoder().decode(json.text(field, "base64")));
         } catch (IllegalArgumentException e) {
-            throw json.bad(field, "another text", "base64");
+            throw json.bad(field, "invalid text", "base64");
         }
     }
 

@@ -51,7 +51,7 @@ public final class ShareLock {
         try {
             return ByteString.copyFrom(nonce).concat(ByteString.copyFrom(apply(true, nonce, plain)));
         } catch (InvalidCipherTextException e) {
-            throw new IllegalStateException("only a decryption checks the tag", e);
+            throw new IllegalStateException("unexpected authentication failure during encryption", e);
         }
     }
 
@@ -69,8 +69,8 @@ public final class ShareLock {
                     FileKind.KEY_SHARE,
                     FileProblem.WRONG_PASSPHRASE,
                     "",
-                    "a passphrase that does not open it, or a file that was changed",
-                    "the passphrase with which it was encrypted");
+                    "a wrong passphrase or a modified file",
+                    "the passphrase that was used to encrypt the file");
         }
     }
 

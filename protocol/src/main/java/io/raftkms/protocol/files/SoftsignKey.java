@@ -44,7 +44,7 @@ public final class SoftsignKey {
         if (text.seed().isPresent()) {
             text.seed().get().destroy();
             String otherwise =
-                    text.form() == KeyText.Form.SEED ? "; key_format = \"base64\" reads the file as it is" : "";
+                    text.form() == KeyText.Form.SEED ? "; to use this file, set key_format = \"base64\"" : "";
             throw new FileFormatException(
                     FileKind.PRIV_VALIDATOR_KEY, FileProblem.MALFORMED, "", text.found(), "a JSON object" + otherwise);
         }

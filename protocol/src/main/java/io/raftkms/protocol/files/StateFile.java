@@ -40,8 +40,8 @@ public sealed interface StateFile {
     static StateFile parse(byte[] content) throws FileFormatException {
         JsonFields file = JsonFields.parse(FileKind.STATE, content);
         if (NodeIdentityFile.is(file) || HorcruxShardFile.isShard(content)) {
-            String found = NodeIdentityFile.is(file) ? NodeIdentityFile.FOUND : "a shard of Horcrux";
-            throw file.error(FileProblem.OTHER_KIND, "", found, "a state file, with height, round and step");
+            String found = NodeIdentityFile.is(file) ? NodeIdentityFile.FOUND : "a Horcrux shard";
+            throw file.error(FileProblem.OTHER_KIND, "", found, "a state file with height, round and step");
         }
         if (file.has("priv_key")) {
             throw file.error(
@@ -57,8 +57,8 @@ public sealed interface StateFile {
             throw file.error(
                     FileProblem.CONTRADICTION,
                     "block_id",
-                    filePv ? "it beside \"signature\" or \"signbytes\"" : "it beside fields of Horcrux",
-                    "either tmkms' field or another program's, not both");
+                    filePv ? "this field together with \"signature\" or \"signbytes\"" : "this field together with Horcrux fields",
+                    "either tmkms fields or the fields of a different program, but not both");
         }
         if (horcrux) {
             return HorcruxStateFile.read(file);
@@ -119,7 +119,7 @@ public sealed interface StateFile {
             Optional<Signed> last = signed(file);
             if (height == 0 && last.isPresent()) {
                 throw file.error(
-                        FileProblem.CONTRADICTION, "height", "0 beside a signature", "the height that was signed");
+                        FileProblem.CONTRADICTION, "height", "0 together with a signature", "the height that was signed");
             }
             return last;
         }
@@ -131,7 +131,7 @@ public sealed interface StateFile {
                         FileProblem.MISSING_FIELD,
                         missing,
                         "no such field",
-                        "\"signature\" and \"signbytes\", or neither");
+                        "both \"signature\" and \"signbytes\", or neither");
             }
             if (!file.has("signature")) {
                 return Optional.empty();
@@ -141,7 +141,7 @@ public sealed interface StateFile {
                     .filter(bytes -> bytes.length > 0)
                     .map(ByteString::copyFrom)
                     .orElseThrow(() ->
-                            file.bad("signature", "the text " + PrintableText.quote(signature), "base64, not empty"));
+                            file.bad("signature", "the text " + PrintableText.quote(signature), "non-empty base64"));
             String signBytes = file.text("signbytes", "hexadecimal digits");
             Optional<ByteString> amino = file.isText("round") ? aminoSignBytes(signBytes) : Optional.empty();
             return Optional.of(new Signed(amino.isPresent() ? amino.get() : hex(file, signBytes), signatureBytes));
@@ -171,7 +171,7 @@ public sealed interface StateFile {
             return file.bad(
                     "signbytes",
                     "the text " + PrintableText.quote(text),
-                    "pairs of hexadecimal digits, at least one pair");
+                    "one or more pairs of hexadecimal digits");
         }
 
         @Override
@@ -250,9 +250,10 @@ public sealed interface StateFile {
             boolean mayBeShare = !whole && (name.contains(SHARE_NAME) || keyProven);
             return last.filter(signed ->
                             !mayBeShare && !SignatureVerifier.of(key).verifies(signed.signBytes(), signed.signature()))
-                    .map(signed -> "its last signature is not by key " + ConsensusAddress.of(key)
-                            + ": it is the file of another validator, or was changed"
-                            + (whole ? "" : ". If it is a share file, give it its name CHAIN_" + SHARE_NAME + ".json"));
+                    .map(signed -> "its last signature was not created by key " + ConsensusAddress.of(key)
+                            + ": the file belongs to a different validator or was modified"
+                            + (whole ? "" : ". If it is the state file of a Horcrux share, restore its original name,"
+                            + " CHAIN_" + SHARE_NAME + ".json"));
         }
 
         /** True if the file has a field that only Horcrux writes. */
@@ -266,8 +267,8 @@ public sealed interface StateFile {
                 throw file.error(
                         FileProblem.CONTRADICTION,
                         NONCE_UP_TO_3_0,
-                        "it beside \"" + NONCE + "\"",
-                        "one of the two, they are names of one field");
+                        "this field together with \"" + NONCE + "\"",
+                        "only one of them, because they are two names for the same field");
             }
             long height = file.quotedNumber("height", Long.MAX_VALUE);
             int round = (int) file.quotedNumber("round", Integer.MAX_VALUE);
@@ -285,7 +286,7 @@ public sealed interface StateFile {
         }
 
         private static boolean isEmpty(JsonFields file, String field) throws FileFormatException {
-            return file.isText(field) && file.text(field, "a text").isEmpty();
+            return file.isText(field) && file.text(field, "a string").isEmpty();
         }
 
         @Override
@@ -335,8 +336,8 @@ public sealed interface StateFile {
                 throw id.error(
                         FileProblem.CONTRADICTION,
                         "part_set_header",
-                        "it beside \"parts\"",
-                        "one of the two, they mean the same");
+                        "this field together with \"parts\"",
+                        "only one of them, because they are two names for the same field");
             }
             JsonFields parts = id.object(id.has("part_set_header") ? "part_set_header" : "parts");
             parts.allowOnly(List.of("total", "hash"));
@@ -348,7 +349,7 @@ public sealed interface StateFile {
         }
 
         private static ByteString hash(JsonFields fields) throws FileFormatException {
-            String expected = "64 hexadecimal digits, or none for nil";
+            String expected = "64 hexadecimal digits, or an empty string for nil";
             String text = fields.text("hash", expected);
             if (text.isEmpty()) {
                 return ByteString.EMPTY;

@@ -185,7 +185,7 @@ record Berachain() implements Network {
             PrivvalReply reply = ReplyCodec.decode(body);
             if (reply instanceof PrivvalReply.SignedVote vote
                     && !vote.timestamp().equals(GoTime.ZERO)) {
-                throw UndecodableMessageException.malformed("the vote in the reply has a time");
+                throw UndecodableMessageException.malformed("the vote in the reply contains a timestamp");
             }
             return reply;
         }

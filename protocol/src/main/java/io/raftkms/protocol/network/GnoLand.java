@@ -105,7 +105,7 @@ record GnoLand() implements Network {
             PrivvalReply reply = ReplyCodec.decode(body);
             boolean signed = reply instanceof PrivvalReply.SignedVote || reply instanceof PrivvalReply.SignedProposal;
             if (signed && !ReplyCodec.repeats(body, asked, new Voter(validatorAddress, 0))) {
-                throw UndecodableMessageException.malformed("the reply does not repeat the request");
+                throw UndecodableMessageException.malformed("the reply does not echo the request");
             }
             return reply;
         }

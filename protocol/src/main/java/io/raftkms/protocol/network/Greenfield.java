@@ -92,7 +92,7 @@ record Greenfield() implements Network {
     public Optional<String> fault(SignRawBytes request) {
         return request.rawBytes().size() == Long.BYTES && height(request) >= 1
                 ? Optional.empty()
-                : Optional.of("are no height of 1 or more");
+                : Optional.of("do not encode a height of 1 or more");
     }
 
     @Override

@@ -213,7 +213,7 @@ public interface Network {
 
     /** What is wrong with raw bytes of one of the {@link #kinds}, as the end of a sentence. Callers use {@link #violation}. */
     default Optional<String> fault(SignRawBytes request) {
-        return Optional.of("are not signed");
+        return Optional.of("are not allowed");
     }
 
     /**
@@ -226,7 +226,7 @@ public interface Network {
         }
         if (!kinds().contains(raw.uniqueId())) {
             return Optional.of(
-                    "raw bytes with the unique id " + PrintableText.quote(raw.uniqueId()) + " are not signed");
+                    "raw bytes with the unique id " + PrintableText.quote(raw.uniqueId()) + " are not allowed");
         }
         Optional<String> fault = raw.rawBytes().isEmpty() ? Optional.of("are missing") : fault(raw);
         if (fault.isEmpty() && RawBytesGuard.mayBeSignBytes(signBytes(raw))) {

@@ -91,7 +91,7 @@ public final class NoiseConnection {
             throw new NoiseException("connection is closed");
         }
         if (phase == Phase.NEW) {
-            throw new IllegalStateException("open() comes first");
+            throw new IllegalStateException("open() must be called first");
         }
         boolean accepted = false;
         try {
@@ -216,18 +216,18 @@ public final class NoiseConnection {
                 } else if (tag == SIGNATURE_TAG) {
                     signature = in.readByteArray();
                 } else if (!in.skipField(tag)) {
-                    throw new IOException("the end of a group that did not begin");
+                    throw new IOException("end-group tag without a matching start-group tag");
                 }
             }
         } catch (IOException e) {
-            throw new NoiseException("the identity of the peer is not protobuf", e);
+            throw new NoiseException("the peer's identity is not valid protobuf", e);
         }
         PeerId peer = PeerId.ofEncodedKey(key)
-                .orElseThrow(() -> new NoiseException("the identity key of the peer is not an Ed25519 key"));
+                .orElseThrow(() -> new NoiseException("the peer's identity key is not an Ed25519 key"));
         byte[] signed = signed(staticKey);
         if (signature.length != Ed25519.SIGNATURE_SIZE
                 || !Ed25519.verify(signature, 0, peer.publicKey().toByteArray(), 0, signed, 0, signed.length)) {
-            throw new NoiseException("the signature of the peer does not verify");
+            throw new NoiseException("the peer's signature is invalid");
         }
         return peer;
     }

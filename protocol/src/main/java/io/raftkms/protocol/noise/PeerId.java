@@ -26,7 +26,7 @@ public record PeerId(ByteString publicKey) {
     public PeerId {
         if (publicKey.size() != IdentityKey.PUBLIC_KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "an identity key has " + IdentityKey.PUBLIC_KEY_BYTES + " bytes, not " + publicKey.size());
+                    "an identity key must have " + IdentityKey.PUBLIC_KEY_BYTES + " bytes, not " + publicKey.size());
         }
     }
 

@@ -7,7 +7,7 @@ public final class WrongPeerException extends NoiseException {
     private final transient PeerId proved;
 
     WrongPeerException(PeerId proved) {
-        super("the peer is " + proved + ", not the pinned one");
+        super("the peer is " + proved + ", which is not the pinned peer");
         this.proved = proved;
     }
 

@@ -116,7 +116,7 @@ final class XxHandshake {
         byte[] agree(byte[] remoteKey) throws NoiseException {
             byte[] secret = new byte[KEY_BYTES];
             if (!X25519.calculateAgreement(privateKey, 0, remoteKey, 0, secret, 0)) {
-                throw new NoiseException("a key of the peer is of low order");
+                throw new NoiseException("the peer sent a key of low order");
             }
             return secret;
         }
@@ -203,7 +203,7 @@ final class XxHandshake {
             try {
                 return next(true, associated, plaintext);
             } catch (InvalidCipherTextException e) {
-                throw new IllegalStateException("encrypting checks no tag", e);
+                throw new IllegalStateException("unexpected authentication failure during encryption", e);
             }
         }
 
@@ -211,7 +211,7 @@ final class XxHandshake {
             try {
                 return next(false, associated, ciphertext);
             } catch (InvalidCipherTextException e) {
-                throw new NoiseException("a message does not authenticate", e);
+                throw new NoiseException("a message failed authentication", e);
             }
         }
 

@@ -16,7 +16,7 @@ public final class Delimited {
             out.writeUInt32NoTag(body.length);
             out.writeRawBytes(body);
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to an array of the computed size", e);
+            throw new UncheckedIOException("cannot write the message to an array of the computed size", e);
         }
         out.checkNoSpaceLeft();
         return frame;

@@ -24,7 +24,7 @@ public final class DelimitedReader {
     /** @param maxBodyBytes the longest body that is accepted */
     public DelimitedReader(int maxBodyBytes) {
         if (maxBodyBytes < 0) {
-            throw new IllegalArgumentException("a body has no negative length: " + maxBodyBytes);
+            throw new IllegalArgumentException("the maximum body length must not be negative: " + maxBodyBytes);
         }
         this.maxBodyBytes = maxBodyBytes;
     }
@@ -40,7 +40,7 @@ public final class DelimitedReader {
      */
     public Optional<byte[]> read(ByteBuffer input) throws MessageLengthException {
         if (failed) {
-            throw new IllegalStateException("the stream was given up after a wrong length");
+            throw new IllegalStateException("the stream cannot be read after an invalid length prefix");
         }
         if (body == null && !readPrefix(input)) {
             return Optional.empty();
@@ -69,7 +69,7 @@ public final class DelimitedReader {
         while (input.hasRemaining()) {
             int next = input.get() & 0xff;
             if (prefixBytes == LAST_PREFIX_BYTE && next > 1) {
-                throw fail("length of a message has more than 64 bits");
+                throw fail("the message length has more than 64 bits");
             }
             prefix |= (next & 0x7fL) << (7 * prefixBytes);
             prefixBytes++;
@@ -83,7 +83,7 @@ public final class DelimitedReader {
 
     private void startBody() throws MessageLengthException {
         if (Long.compareUnsigned(prefix, maxBodyBytes) > 0) {
-            throw fail("message of " + Long.toUnsignedString(prefix) + " bytes, at most " + maxBodyBytes
+            throw fail("the message has " + Long.toUnsignedString(prefix) + " bytes, but at most " + maxBodyBytes
                     + " are accepted");
         }
         bodyBytes = (int) prefix;

@@ -27,7 +27,7 @@ public final class Envelope {
     /** @return an envelope whose oneof is set */
     static PrivvalWire.Message read(byte[] body) throws UndecodableMessageException {
         if (body.length == 0) {
-            throw new UndecodableMessageException(Reason.EMPTY, "message without a byte");
+            throw new UndecodableMessageException(Reason.EMPTY, "the message is empty");
         }
         PrivvalWire.Message envelope;
         try {
@@ -35,18 +35,19 @@ public final class Envelope {
             envelope = PARSER.parseFrom(body);
         } catch (IOException e) {
             throw new UndecodableMessageException(
-                    Reason.MALFORMED, "message of " + body.length + " bytes is not protobuf: " + e.getMessage(), e);
+                    Reason.MALFORMED, "message of " + body.length + " bytes is not valid protobuf: "
+                            + e.getMessage(), e);
         }
         if (envelope.getSumCase() == SumCase.SUM_NOT_SET) {
             throw new UndecodableMessageException(
-                    Reason.UNKNOWN_MESSAGE, "message of " + body.length + " bytes with none of the known members");
+                    Reason.UNKNOWN_MESSAGE, "message of " + body.length + " bytes contains no known request or reply");
         }
         return envelope;
     }
 
     static UndecodableMessageException wrongDirection(PrivvalWire.Message envelope, String expected) {
         return new UndecodableMessageException(
-                Reason.WRONG_DIRECTION, envelope.getSumCase() + " where a " + expected + " is expected");
+                Reason.WRONG_DIRECTION, envelope.getSumCase() + " was received where a " + expected + " was expected");
     }
 
     /**
@@ -70,7 +71,7 @@ public final class Envelope {
                 FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
                 if (field == null) {
                     if (!in.skipField(tag)) {
-                        throw malformed("group that ends without a beginning in " + type.getName());
+                        throw malformed("end-group tag without a matching start-group tag in " + type.getName());
                     }
                     continue;
                 }
@@ -78,7 +79,8 @@ public final class Envelope {
                     throw malformed("field " + field.getName() + " of " + type.getName() + " has the wrong wire type");
                 }
                 if (!seen.add(field.getContainingOneof() == null ? field : field.getContainingOneof())) {
-                    throw malformed("field " + field.getName() + " of " + type.getName() + " is not the only one");
+                    throw malformed("field " + field.getName() + " of " + type.getName() + " is repeated or conflicts"
+                            + " with another field");
                 }
                 if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
                     int outerLimit = in.pushLimit(in.readRawVarint32());

@@ -87,7 +87,8 @@ public final class Fields {
                 int tag = in.readTag();
                 int afterTag = in.getTotalBytesRead();
                 if (!in.skipField(tag)) {
-                    throw new UndecodableMessageException(Reason.MALFORMED, "group that ends without a beginning");
+                    throw new UndecodableMessageException(Reason.MALFORMED, "end-group tag without a matching"
+                            + " start-group tag");
                 }
                 if (WireFormat.getTagFieldNumber(tag) == number) {
                     if (WireFormat.getTagWireType(tag) != wireType
@@ -121,6 +122,6 @@ public final class Fields {
     }
 
     private static UndecodableMessageException notProtobuf(IOException cause) {
-        return new UndecodableMessageException(Reason.MALFORMED, "not protobuf: " + cause.getMessage(), cause);
+        return new UndecodableMessageException(Reason.MALFORMED, "not valid protobuf: " + cause.getMessage(), cause);
     }
 }

@@ -75,7 +75,7 @@ public final class RequestLimits {
         int length = chainId.codePointCount(0, chainId.length());
         return unless(
                 length <= MAX_CHAIN_ID_CHARS,
-                () -> "chain id " + PrintableText.quote(chainId) + " has " + length + " characters, more than "
+                () -> "chain id " + PrintableText.quote(chainId) + " has " + length + " characters, but the limit is "
                         + MAX_CHAIN_ID_CHARS);
     }
 
@@ -93,10 +93,10 @@ public final class RequestLimits {
                         vote.extension().isEmpty()
                                 || (isPrecommit(vote) && !vote.blockId().isNil()),
                         () -> "vote extension of " + vote.extension().size()
-                                + " bytes on what is not a precommit for a block"),
+                                + " bytes is only allowed on a precommit for a block"),
                 () -> unless(
                         vote.secondExtension().isEmpty() || vote.isPrecommitForBlock(),
-                        () -> "second vote extension on what is not a precommit for a block"),
+                        () -> "a second vote extension is only allowed on a precommit for a block"),
                 () -> ofTimestamp(vote.timestamp()));
     }
 
@@ -129,12 +129,13 @@ public final class RequestLimits {
 
     private static Optional<String> ofHash(String field, int size) {
         return unless(
-                size == 0 || size == HASH_BYTES, () -> field + " has " + size + " bytes, neither 0 nor " + HASH_BYTES);
+                size == 0 || size == HASH_BYTES, () -> field + " has " + size + " bytes, but must have 0 or "
+                        + HASH_BYTES);
     }
 
     private static Optional<String> ofTimestamp(Instant timestamp) {
         return unless(
-                GoTime.isEncodable(timestamp), () -> "timestamp " + timestamp + " is outside of the years 1 to 9999");
+                GoTime.isEncodable(timestamp), () -> "timestamp " + timestamp + " is outside the years 1 to 9999");
     }
 
     private static boolean isPrecommit(Vote vote) {

@@ -37,7 +37,7 @@ public final class EphemeralKey implements Destroyable {
     public static EphemeralKey fromPrivateKey(byte[] privateKey) {
         if (privateKey.length != KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "an X25519 private key has " + KEY_BYTES + " bytes, not " + privateKey.length);
+                    "an X25519 private key must have " + KEY_BYTES + " bytes, not " + privateKey.length);
         }
         return new EphemeralKey(privateKey.clone());
     }
@@ -56,7 +56,7 @@ public final class EphemeralKey implements Destroyable {
      */
     byte[] agree(byte[] peerPublicKey) throws SecretConnectionException {
         if (destroyed) {
-            throw new IllegalStateException("an ephemeral key serves one connection");
+            throw new IllegalStateException("an ephemeral key can be used for only one connection");
         }
         byte[] secret = new byte[KEY_BYTES];
         // False if the result is all zero; the check has no branches (RFC 7748, section 6.1).
@@ -64,7 +64,7 @@ public final class EphemeralKey implements Destroyable {
         destroy();
         if (!contributed) {
             throw new SecretConnectionException(
-                    SecretConnectionException.Reason.LOW_ORDER_POINT, "ephemeral key of the peer is of low order");
+                    SecretConnectionException.Reason.LOW_ORDER_POINT, "the peer's ephemeral key is of low order");
         }
         return secret;
     }

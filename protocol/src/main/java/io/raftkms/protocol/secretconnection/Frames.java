@@ -111,8 +111,8 @@ final class Frames {
                 destroy();
                 throw new SecretConnectionException(
                         Reason.CHUNK_LENGTH,
-                        "frame declares " + Integer.toUnsignedString(length) + " bytes, at most "
-                                + FrameCipher.CHUNK_BYTES + " fit");
+                        "frame declares " + Integer.toUnsignedString(length) + " bytes, but at most "
+                                + FrameCipher.CHUNK_BYTES + " are allowed");
             }
             content.write(frame.array(), FrameCipher.LENGTH_BYTES, length);
         }
@@ -153,7 +153,7 @@ final class Frames {
             try {
                 this.cipher = Cipher.getInstance("ChaCha20-Poly1305");
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("this Java platform has no ChaCha20-Poly1305", e);
+                throw new IllegalStateException("this Java platform does not provide ChaCha20-Poly1305", e);
             }
         }
 
@@ -173,10 +173,10 @@ final class Frames {
             // Restored only if this frame succeeds.
             key = null;
             if (usable == null) {
-                throw new SecretConnectionException(Reason.CLOSED, "no frame after a failure");
+                throw new SecretConnectionException(Reason.CLOSED, "no more frames can be processed after a failure");
             }
             if (frameNumber == NO_MORE_FRAMES) {
-                throw new SecretConnectionException(Reason.FRAMES_EXHAUSTED, "all frame numbers are used");
+                throw new SecretConnectionException(Reason.FRAMES_EXHAUSTED, "the frame numbers are exhausted");
             }
             try {
                 cipher.init(mode, usable, nonce(frameNumber));
@@ -184,10 +184,10 @@ final class Frames {
             } catch (AEADBadTagException e) {
                 throw new SecretConnectionException(
                         Reason.FRAME_AUTHENTICATION,
-                        "frame " + Long.toUnsignedString(frameNumber) + " does not authenticate",
+                        "frame " + Long.toUnsignedString(frameNumber) + " failed authentication",
                         e);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("cipher of this Java platform failed", e);
+                throw new IllegalStateException("the Java platform's cipher failed", e);
             }
             frameNumber++;
             key = usable;

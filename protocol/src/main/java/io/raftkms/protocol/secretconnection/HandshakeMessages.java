@@ -35,12 +35,13 @@ final class HandshakeMessages {
             try {
                 publicKey = BytesValue.parseFrom(body).getValue();
             } catch (InvalidProtocolBufferException e) {
-                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "ephemeral message is not protobuf", e);
+                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "the ephemeral key message is not valid"
+                        + " protobuf", e);
             }
             if (publicKey.size() != EphemeralKey.KEY_BYTES) {
                 throw new SecretConnectionException(
                         Reason.EPHEMERAL_KEY_LENGTH,
-                        "ephemeral key of the peer has " + publicKey.size() + " bytes, not " + EphemeralKey.KEY_BYTES);
+                        "the peer's ephemeral key has " + publicKey.size() + " bytes, not " + EphemeralKey.KEY_BYTES);
             }
             return publicKey.toByteArray();
         }
@@ -107,7 +108,8 @@ final class HandshakeMessages {
                     }
                 }
             } catch (IOException e) {
-                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "auth message is not protobuf", e);
+                throw new SecretConnectionException(Reason.MALFORMED_MESSAGE, "the authentication message is not"
+                        + " valid protobuf", e);
             }
             return new AuthMessage(publicKey, signature);
         }
@@ -122,13 +124,13 @@ final class HandshakeMessages {
             if (publicKey.length != IdentityKey.PUBLIC_KEY_BYTES) {
                 throw new SecretConnectionException(
                         Reason.IDENTITY_KEY_TYPE,
-                        "identity key of the peer is not an Ed25519 key of " + IdentityKey.PUBLIC_KEY_BYTES + " bytes");
+                        "the peer's identity key is not an Ed25519 key of " + IdentityKey.PUBLIC_KEY_BYTES + " bytes");
             }
             // All of this is public, so constant-time comparison is not needed.
             if (signature.length != IdentityKey.SIGNATURE_BYTES
                     || !Ed25519.verify(signature, 0, publicKey, 0, challenge, 0, challenge.length)) {
                 throw new SecretConnectionException(
-                        Reason.BAD_SIGNATURE, "signature of the peer does not verify over the challenge");
+                        Reason.BAD_SIGNATURE, "the peer's signature of the challenge is invalid");
             }
             return publicKey;
         }
@@ -150,7 +152,7 @@ final class HandshakeMessages {
 
         private static void skip(CodedInputStream in, int tag) throws IOException {
             if (!in.skipField(tag)) {
-                throw new InvalidProtocolBufferException("end of a group that never began");
+                throw new InvalidProtocolBufferException("end-group tag without a matching start-group tag");
             }
         }
 
@@ -226,13 +228,15 @@ final class HandshakeMessages {
             length |= (long) (next & 0x7f) << shift;
             if (length > limit) {
                 throw new SecretConnectionException(
-                        Reason.MESSAGE_TOO_LONG, "handshake message of " + length + " bytes or more, at most " + limit);
+                        Reason.MESSAGE_TOO_LONG, "the handshake message has at least "
+                                + length + " bytes, but the limit is "
+                                + limit);
             }
             if (next >= 0) {
                 body = new byte[(int) length];
             } else if (shift == LAST_SHIFT) {
                 throw new SecretConnectionException(
-                        Reason.MALFORMED_MESSAGE, "length of a handshake message does not end");
+                        Reason.MALFORMED_MESSAGE, "the length prefix of the handshake message is too long");
             }
             shift += 7;
         }

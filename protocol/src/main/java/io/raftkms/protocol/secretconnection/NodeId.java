@@ -19,7 +19,7 @@ public record NodeId(String hex) {
 
     public NodeId {
         if (!LOWER_CASE_HEX.matcher(hex).matches()) {
-            throw new IllegalArgumentException("a node id has " + 2 * BYTES + " hex digits, not \"" + hex + "\"");
+            throw new IllegalArgumentException("a node id must have " + 2 * BYTES + " hex digits, not \"" + hex + "\"");
         }
     }
 
@@ -31,7 +31,7 @@ public record NodeId(String hex) {
     public static NodeId of(byte[] publicKey) {
         if (publicKey.length != IdentityKey.PUBLIC_KEY_BYTES) {
             throw new IllegalArgumentException(
-                    "an identity key has " + IdentityKey.PUBLIC_KEY_BYTES + " bytes, not " + publicKey.length);
+                    "an identity key must have " + IdentityKey.PUBLIC_KEY_BYTES + " bytes, not " + publicKey.length);
         }
         return new NodeId(HexFormat.of().formatHex(Arrays.copyOf(sha256(publicKey), BYTES)));
     }
@@ -54,7 +54,7 @@ public record NodeId(String hex) {
         try {
             return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
+            throw new IllegalStateException("this Java platform does not provide SHA-256", e);
         }
     }
 }

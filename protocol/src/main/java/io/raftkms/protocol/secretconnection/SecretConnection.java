@@ -89,7 +89,7 @@ public final class SecretConnection {
             throw new SecretConnectionException(Reason.CLOSED, "connection is closed");
         }
         if (phase == Phase.NEW) {
-            throw new IllegalStateException("open() comes first");
+            throw new IllegalStateException("open() must be called first");
         }
         boolean accepted = false;
         try {
@@ -132,7 +132,7 @@ public final class SecretConnection {
             sealed = true;
             return frames;
         } catch (SecretConnectionException e) {
-            throw new IllegalStateException("connection can seal no more", e);
+            throw new IllegalStateException("the connection cannot encrypt any more frames", e);
         } finally {
             if (!sealed) {
                 destroy();
@@ -210,7 +210,7 @@ public final class SecretConnection {
         byte[] peerKey = AuthMessage.decode(authMessage.body()).verify(challenge);
         if (Arrays.equals(peerKey, identity.publicKey())) {
             throw new SecretConnectionException(
-                    Reason.REFLECTED_IDENTITY_KEY, "the peer presents the identity of this end");
+                    Reason.REFLECTED_IDENTITY_KEY, "the peer presented our own identity");
         }
         peerId = NodeId.of(peerKey);
         challenge = null;

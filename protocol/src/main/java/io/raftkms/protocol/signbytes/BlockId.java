@@ -18,7 +18,7 @@ public record BlockId(ByteString hash, long partsTotal, ByteString partsHash) {
 
     public BlockId {
         if (partsTotal < 0 || partsTotal > MAX_UINT32) {
-            throw new IllegalArgumentException("part set total is an unsigned 32-bit number, not " + partsTotal);
+            throw new IllegalArgumentException("part set total must be an unsigned 32-bit number, not " + partsTotal);
         }
     }
 

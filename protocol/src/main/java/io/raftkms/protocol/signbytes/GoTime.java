@@ -44,7 +44,7 @@ public final class GoTime {
 
     static Instant requireEncodable(Instant time) {
         if (!isEncodable(time)) {
-            throw new IllegalArgumentException("a timestamp lies in the years 1 to 9999, not at " + time);
+            throw new IllegalArgumentException("a timestamp must be in the years 1 to 9999, but is " + time);
         }
         return time;
     }

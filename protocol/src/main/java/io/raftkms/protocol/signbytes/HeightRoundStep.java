@@ -14,7 +14,7 @@ public record HeightRoundStep(long height, int round, Step step) implements Comp
 
     public HeightRoundStep {
         if (height < 0 || round < 0) {
-            throw new IllegalArgumentException("height and round are not negative: " + height + "/" + round);
+            throw new IllegalArgumentException("height and round must not be negative: " + height + "/" + round);
         }
     }
 

@@ -48,7 +48,7 @@ public final class SignBytes {
      */
     public static ByteString celestiaRawBytes(String chainId, ByteString rawBytes, String uniqueId) {
         if (chainId.isEmpty() || rawBytes.isEmpty() || uniqueId.isEmpty()) {
-            throw new IllegalArgumentException("raw bytes need a chain id, bytes and a unique id, none of them empty");
+            throw new IllegalArgumentException("the chain id, the raw bytes and the unique id must not be empty");
         }
         return CELESTIA_DOMAIN.concat(withLength(CanonicalWire.RawBytes.newBuilder()
                 .setChainId(chainId)
@@ -82,7 +82,7 @@ public final class SignBytes {
             out.writeUInt32NoTag(size);
             message.writeTo(out);
         } catch (IOException e) {
-            throw new UncheckedIOException("writing to an array of the computed size", e);
+            throw new UncheckedIOException("cannot write the message to an array of the computed size", e);
         }
         out.checkNoSpaceLeft();
         return UnsafeByteOperations.unsafeWrap(bytes);

@@ -20,7 +20,7 @@ public final class FrostCommitment {
     /** Reads and checks the {@link #bytes} that the holder of the share with this index sent. */
     public static FrostCommitment of(int index, ByteString bytes) {
         if (bytes.size() != 2 * Scalars.BYTES) {
-            throw new IllegalArgumentException("a commitment has 64 bytes, not " + bytes.size());
+            throw new IllegalArgumentException("a commitment must have 64 bytes, not " + bytes.size());
         }
         return new FrostCommitment(
                 index,

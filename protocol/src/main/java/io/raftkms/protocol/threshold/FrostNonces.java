@@ -52,7 +52,7 @@ public final class FrostNonces {
     Scalar[] spend() {
         Scalar[] spent = pair.getAndSet(null);
         if (spent == null) {
-            throw new IllegalStateException("these nonces were used before");
+            throw new IllegalStateException("these nonces have already been used");
         }
         return spent;
     }

@@ -39,7 +39,7 @@ public final class FrostSession {
         }
         groupCommitment = sum.encode();
         if (groupCommitment.equals(Frost.IDENTITY)) {
-            throw new IllegalArgumentException("the commitments cancel each other");
+            throw new IllegalArgumentException("the commitments cancel each other out");
         }
         // Without a label, because this is Ed25519's own challenge.
         challenge = Scalars.reduce(Frost.sha512(groupCommitment.toByteArray(), publicKey, text));
@@ -55,7 +55,8 @@ public final class FrostSession {
         int index = share.index();
         FrostCommitment listed = commitments.get(index);
         if (listed == null || !listed.bytes.equals(nonces.commitment.bytes) || commitments.size() < share.threshold()) {
-            throw new IllegalArgumentException("the session lacks signers, or this signer's commitment");
+            throw new IllegalArgumentException("the session has too few signers or does not include this signer's"
+                    + " commitment");
         }
         Scalar nonce = pair[1].multiplyAndAdd(bindingFactors.get(index), pair[0]);
         return ByteString.copyFrom(

@@ -33,11 +33,11 @@ public final class KeyShare {
     KeyShare(ConsensusPublicKey publicKey, int threshold, int index, long generation, List<Scalar> values) {
         if (publicKey.type() != KeyType.ED25519) {
             throw new IllegalArgumentException(
-                    "only Ed25519 keys have shares, and this is a " + publicKey.type() + " key");
+                    "only Ed25519 keys can be split into shares, but this is a " + publicKey.type() + " key");
         }
         if (threshold < 2 || threshold > HIGHEST_INDEX || index < 1 || index > HIGHEST_INDEX || generation < 1) {
             throw new IllegalArgumentException(
-                    "there is no share " + index + " of generation " + generation + " with threshold " + threshold);
+                    "invalid key share: index " + index + ", generation " + generation + ", threshold " + threshold);
         }
         this.publicKey = publicKey;
         this.threshold = threshold;
@@ -105,7 +105,7 @@ public final class KeyShare {
 
     static List<Scalar> decode(byte[] bytes) {
         if (bytes.length != Scalars.BYTES && bytes.length != WITH_SEED * Scalars.BYTES) {
-            throw new IllegalArgumentException("a share has 32 or 96 bytes, not " + bytes.length);
+            throw new IllegalArgumentException("a key share must have 32 or 96 bytes, not " + bytes.length);
         }
         List<Scalar> values = new ArrayList<>();
         for (int from = 0; from < bytes.length; from += Scalars.BYTES) {

@@ -41,10 +41,11 @@ public final class ReceivedParts {
     public void add(int dealer, ByteString publicShare, Dealing dealing) {
         List<ByteString> committed = dealing.commitments();
         if (committed.size() != threshold || committed.indexOf(publicShare) != 0) {
-            throw new IllegalArgumentException("the commitments are for another share or another threshold");
+            throw new IllegalArgumentException("the commitments are for a different key share or threshold");
         }
         if (!PossessionProof.verifies(dealing.proof(), publicShare, Dealing.statement(context, committed))) {
-            throw new IllegalArgumentException("the dealer's share has not signed this plan and these commitments");
+            throw new IllegalArgumentException("this plan and these commitments were not signed with the dealer's key"
+                    + " share");
         }
         byte[] plain = key.decrypt(context, dealing.parts().getOrDefault(index, ByteString.EMPTY));
         List<Scalar> part = KeyShare.decode(plain);
@@ -74,7 +75,7 @@ public final class ReceivedParts {
         Map<Integer, ByteString> publicShares = new TreeMap<>();
         commitments.forEach((dealer, committed) -> publicShares.put(dealer, committed.get(0)));
         if (!Shares.fit(publicKey, parts.size(), publicShares)) {
-            throw new IllegalArgumentException("the shares of the dealers do not give the key");
+            throw new IllegalArgumentException("the dealers' key shares do not combine to form the key");
         }
         return new KeyShare(publicKey, threshold, index, generation, Shares.atZero(parts));
     }

@@ -76,7 +76,7 @@ public final class ReceivingKey {
                     .compress()
                     .toByteArray();
         } catch (InvalidEncodingException e) {
-            throw new IllegalArgumentException("not a point", e);
+            throw new IllegalArgumentException("not a valid curve point", e);
         }
     }
 

@@ -31,11 +31,11 @@ final class Scalars {
      */
     static Scalar of(byte[] littleEndian) {
         if (littleEndian.length != BYTES) {
-            throw new IllegalArgumentException("a scalar has " + BYTES + " bytes, not " + littleEndian.length);
+            throw new IllegalArgumentException("a scalar must have " + BYTES + " bytes, not " + littleEndian.length);
         }
         Scalar reduced = reduce(littleEndian);
         if (!org.bouncycastle.util.Arrays.constantTimeAreEqual(reduced.toByteArray(), littleEndian)) {
-            throw new IllegalArgumentException("a scalar is not below the order of the group");
+            throw new IllegalArgumentException("a scalar must be below the group order");
         }
         return reduced;
     }

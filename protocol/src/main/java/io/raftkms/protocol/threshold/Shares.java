@@ -40,7 +40,7 @@ public final class Shares {
             throw new IllegalArgumentException(count + " shares cannot reach a threshold of " + threshold);
         }
         if (seed.length != Ed25519.SECRET_KEY_SIZE) {
-            throw new IllegalArgumentException("an Ed25519 seed has 32 bytes, not " + seed.length);
+            throw new IllegalArgumentException("an Ed25519 seed must have 32 bytes, not " + seed.length);
         }
         ConsensusPublicKey publicKey = publicKeyOf(seed);
         byte[] low = Arrays.copyOf(seed, HALF_SEED);
@@ -172,7 +172,7 @@ public final class Shares {
                 .count();
         if (valid != indices.size()) {
             throw new IllegalArgumentException(
-                    "the indices " + indices + " are not different numbers from 1 to " + KeyShare.HIGHEST_INDEX);
+                    "the indices " + indices + " must be distinct numbers from 1 to " + KeyShare.HIGHEST_INDEX);
         }
         return indices;
     }

@@ -80,7 +80,7 @@ public interface ConsensusKey extends AutoCloseable {
         private static final long serialVersionUID = 1L;
 
         public BadSignatureException(ConsensusPublicKey key) {
-            super("a signature did not verify under the key of address " + ConsensusAddress.of(key));
+            super("a signature failed verification against the key with address " + ConsensusAddress.of(key));
         }
     }
 }

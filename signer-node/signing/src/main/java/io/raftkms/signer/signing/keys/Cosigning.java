@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 public interface Cosigning {
     /** For commands, which read a share but have no other members to ask. */
     Cosigning NONE = (own, bytes, deadline, verifies) ->
-            CompletableFuture.failedFuture(new KeyUnusableException("a share signs only in a running member"));
+            CompletableFuture.failedFuture(new KeyUnusableException("only a running member can sign with a key share"));
 
     /** As {@link ConsensusKey#sign(ByteString, Duration, Predicate)}. */
     CompletableFuture<ByteString> sign(

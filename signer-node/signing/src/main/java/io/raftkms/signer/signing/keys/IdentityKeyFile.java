@@ -36,9 +36,11 @@ public final class IdentityKeyFile {
                 case KEY_MISSING, KEY_DAMAGED, KEY_TYPE_UNSUPPORTED ->
                     new KeyFaultException(
                             e.fault(),
-                            e.getMessage() + ". A node on noise:// admits one identity key, which all members share",
-                            "Copy the file from another member. If no member has one, make it once, and give the node"
-                                    + " the line that \"raftkms config check\" then prints: raftkms softsign keygen "
+                            e.getMessage() + ". A node that uses noise:// accepts only one identity key, so all"
+                                    + " members must share that key",
+                            "Copy the file from another member. If no member has the file, create it on one member,"
+                                    + " and then configure the node with the line that \"raftkms config check\""
+                                    + " prints. To create the file, run: raftkms softsign keygen "
                                     + file);
                 default -> e;
             };
@@ -60,14 +62,15 @@ public final class IdentityKeyFile {
             case KEY_MISSING ->
                 new KeyFaultException(
                         e.fault(),
-                        e.getMessage() + ". It identifies this member to validator nodes. To create one, run: "
+                        e.getMessage() + ". This key identifies the member to validator nodes. To create it, run: "
                                 + command,
                         "Run that command, or correct secret_key in [[validator]].");
             case KEY_DAMAGED, KEY_TYPE_UNSUPPORTED ->
                 new KeyFaultException(
                         e.fault(),
                         e.getMessage(),
-                        "Move the file away, since it may be another key, and make a new identity: " + command);
+                        "Move the file elsewhere and keep it, because it may contain a different key. Then create a"
+                                + " new identity key: " + command);
             default -> e;
         };
     }

@@ -39,7 +39,8 @@ public final class KeyFaultException extends Exception {
         };
         String toDo = e.acceptingCommand()
                 .map(command -> "Run: raftkms " + command + " " + file
-                        + " NEW-FILE. Compare the address that it prints with the validator's, and use NEW-FILE.")
+                        + " NEW-FILE. Check that the printed address is your validator's address, and then use"
+                        + " NEW-FILE.")
                 .orElse("");
         return new KeyFaultException(fault, file + ": " + e.getMessage(), toDo);
     }

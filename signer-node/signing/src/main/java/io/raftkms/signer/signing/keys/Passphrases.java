@@ -133,11 +133,12 @@ public final class Passphrases implements KeyOpener, ShareUnlocker {
     }
 
     private Passphrase typed(Path file) throws KeyFaultException {
-        return prompt.ask("Passphrase of " + file)
+        return prompt.ask("Passphrase for " + file)
                 .orElseThrow(() -> new KeyFaultException(
                         MessageCode.KEY_PASSPHRASE_MISSING,
-                        file + " is encrypted, and there is neither a passphrase_file nor a systemd credential "
-                                + credentialOf(file) + ", nor was a passphrase typed"));
+                        file + " is encrypted, but no passphrase is available: passphrase_file is not set, there is"
+                                + " no systemd credential "
+                                + credentialOf(file) + ", and no passphrase was entered"));
     }
 
     /**

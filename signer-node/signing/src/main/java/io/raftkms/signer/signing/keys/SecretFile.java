@@ -162,15 +162,16 @@ public final class SecretFile {
         } catch (IOException e) {
             throw unreadable(file, e);
         } catch (UnsupportedOperationException e) {
-            return Optional.of(file + " is on a file system without owners and modes; move it to one that has them");
+            return Optional.of(file + " is on a file system without Unix permissions; move it to a file system that"
+                    + " supports them");
         }
         String octal = String.format(Locale.ROOT, "%s has mode %04o", file, mode);
         if ((mode & OTHERS) != 0) {
-            return Optional.of(octal + ", open to every user of this machine; run: chmod 600 " + file);
+            return Optional.of(octal + ", which gives access to every user on this host; run: chmod 600 " + file);
         }
         if ((mode & GROUP) != 0 && !groups.contains(group)) {
-            return Optional.of(octal + ", open to group " + group
-                    + ", of which this process is no member; run: chmod 600 " + file);
+            return Optional.of(octal + ", which gives access to group " + group
+                    + ", and this process is not in that group; run: chmod 600 " + file);
         }
         return Optional.empty();
     }
@@ -198,7 +199,7 @@ public final class SecretFile {
             writeWhole(channel, target, content);
         } catch (FileAlreadyExistsException e) {
             throw new KeyFaultException(
-                    MessageCode.FILE_EXISTS, file + " already exists, and a key is never overwritten");
+                    MessageCode.FILE_EXISTS, file + " already exists, and raftkms never overwrites a key");
         } catch (IOException | UnsupportedOperationException e) {
             throw notWritten(file, e);
         }
@@ -245,7 +246,7 @@ public final class SecretFile {
             if (!target.hasRemaining()) {
                 throw new KeyFaultException(
                         MessageCode.KEY_DAMAGED,
-                        file + " has more than " + kind.maxBytes() + " bytes, too many for a " + kind);
+                        file + " is larger than " + kind.maxBytes() + " bytes, which is the limit for any " + kind);
             }
             return Arrays.copyOf(buffer, target.position());
         } finally {

@@ -78,7 +78,7 @@ public final class ShareKeyFile {
         byte[] bytes = content.encode();
         try {
             if (bytes.length > FileKind.KEY_SHARE.maxBytes()) {
-                throw new IOException("it would have too many generations to be read again");
+                throw new IOException("the file would contain too many share generations and exceed its size limit");
             }
             DurableFiles.replace(target, bytes);
         } finally {
@@ -143,14 +143,17 @@ public final class ShareKeyFile {
             }
         } catch (IOException e) {
             throw new KeyFaultException(
-                    MessageCode.SHARE_UNSAVED, path + " is missing, and cannot be written back: " + e.getMessage());
+                    MessageCode.SHARE_UNSAVED, path + " is missing and cannot be restored from memory: "
+                            + e.getMessage());
         }
         files.requirePrivate(path);
         if (!isOnDisk(content)) {
             throw new KeyFaultException(
                     MessageCode.SHARE_UNSAVED,
                     path
-                            + " is not the file that the member has read. If you replaced it on purpose, run raftkms reload. Otherwise move it away, and the member writes its share back");
+                            + " has changed since the member read it. If you replaced the file on purpose, run"
+                            + " raftkms reload. Otherwise move the file elsewhere, and the member will restore its"
+                            + " key share from memory");
         }
         return false;
     }
@@ -205,7 +208,7 @@ public final class ShareKeyFile {
                 shares = written.shares(lock);
                 content = written;
             } catch (FileFormatException e) {
-                throw new IllegalStateException("the member cannot open a file that it has written", e);
+                throw new IllegalStateException("the member cannot open a share file that it wrote itself", e);
             }
         }
     }

@@ -294,8 +294,8 @@ public final class VerifiedKey implements AutoCloseable {
     public Optional<String> trouble(Duration patience) {
         Report now = report();
         if (now.badSignatures() > 0) {
-            return Optional.of("one of its signatures did not verify, and was not released. The key is in "
-                    + traits().place() + ": see whether it is still the right one there, then run raftkms reload on"
+            return Optional.of("the key produced an invalid signature, which was not released. The key is in "
+                    + traits().place() + ". Check that the correct key is still there, then run raftkms reload on"
                     + " this member");
         }
         return now.condition() == KeyCondition.UNUSABLE && now.lasting().compareTo(patience) >= 0
@@ -334,7 +334,7 @@ public final class VerifiedKey implements AutoCloseable {
     }
 
     private static String text(Throwable failure) {
-        return failure.getMessage() == null ? "no signature in time" : failure.getMessage();
+        return failure.getMessage() == null ? "signing timed out" : failure.getMessage();
     }
 
     @Override

@@ -165,7 +165,7 @@ public final class ClusterSignatureService implements SignatureService {
             }
             if (member.sinceLeaderHeard().compareTo(limits.leaderless()) >= 0) {
                 return ending(ReasonCode.NO_LEADER.because(
-                        "heard for " + limits.leaderless().toMillis() + " ms"));
+                        "has been reachable for " + limits.leaderless().toMillis() + " ms"));
             }
             Leadership leadership = member.leadership();
             if (leadership.leader().isEmpty()) {
@@ -178,7 +178,7 @@ public final class ClusterSignatureService implements SignatureService {
             }
             boolean here = leadership.role() == RaftRole.LEADER;
             if (here && !leadership.ready()) {
-                lastReason = ReasonCode.NO_LEADER.because("is ready: this member has only just begun to lead");
+                lastReason = ReasonCode.NO_LEADER.because("is ready: this member has only just become the leader");
                 return Optional.empty();
             }
             askedLeader = leadership.leader();
@@ -269,7 +269,7 @@ public final class ClusterSignatureService implements SignatureService {
         try {
             scheduler.execute(this::checkAll);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("leadership changed while closing");
+            LOG.debug("leadership changed during shutdown");
         }
     }
 
@@ -297,7 +297,7 @@ public final class ClusterSignatureService implements SignatureService {
                     millis,
                     TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closing) {
-            LOG.debug("a request waits while the member is closing");
+            LOG.debug("a request is still waiting while the member shuts down");
         }
     }
 
@@ -310,7 +310,7 @@ public final class ClusterSignatureService implements SignatureService {
             try {
                 one.check();
             } catch (RuntimeException defect) {
-                LOG.error("the check of a held request failed; it will run again", defect);
+                LOG.error("checking a waiting request failed; the check will be retried", defect);
             }
         }
     }

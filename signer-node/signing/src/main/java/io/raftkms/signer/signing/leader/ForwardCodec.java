@@ -65,7 +65,7 @@ public final class ForwardCodec {
             ConsensusPublicKey key = keyOf(message);
             if (request instanceof PrivvalRequest.RawBytes raw) {
                 request = RequestCodec.celestia(raw)
-                        .orElseThrow(() -> new ForwardFormatException("raw bytes in an unknown layout", null));
+                        .orElseThrow(() -> new ForwardFormatException("the raw bytes have an unknown format", null));
             }
             return LeaderRequest.of(key, message.getValidator(), message.getConnection(), request);
         } catch (InvalidProtocolBufferException | UndecodableMessageException | IllegalArgumentException e) {
@@ -195,7 +195,7 @@ public final class ForwardCodec {
                             reason(refused.getCode(), refused.getDescription(), refused.getMark()),
                             !refused.getByMember());
                 case NOT_NOW -> new SignatureResult.Unanswered(reason(notNow.getCode(), notNow.getReason(), ""));
-                case ROTATION, OUTCOME_NOT_SET -> throw new ForwardFormatException("reply without an outcome", null);
+                case ROTATION, OUTCOME_NOT_SET -> throw new ForwardFormatException("the reply contains no outcome", null);
             };
         } catch (InvalidProtocolBufferException | DateTimeException | ArithmeticException e) {
             throw new ForwardFormatException("undecodable reply: " + e.getMessage(), e);

@@ -38,7 +38,7 @@ public sealed interface LeaderRequest {
         if (request instanceof PrivvalRequest.SignRawBytes raw) {
             return new RawBytesRequest(new KeyId(raw.chainId(), key), validator, raw);
         }
-        throw new IllegalArgumentException("only votes, proposals and raw bytes are signed");
+        throw new IllegalArgumentException("only votes, proposals and raw bytes can be signed");
     }
 
     /**
@@ -74,7 +74,7 @@ public sealed interface LeaderRequest {
             Vote vote = asked.vote();
             Step step = vote.messageType() == Step.PREVOTE.messageType() ? Step.PREVOTE : Step.PRECOMMIT;
             if (vote.messageType() != step.messageType()) {
-                throw new IllegalArgumentException("vote type " + vote.messageType());
+                throw new IllegalArgumentException("unsupported vote type " + vote.messageType());
             }
             HeightRoundStep at = new HeightRoundStep(vote.height(), vote.round(), step);
             boolean extended = step == Step.PRECOMMIT && !vote.blockId().isNil() && !asked.skipExtensionSigning();

@@ -175,7 +175,8 @@ public final class LeaderSigning {
             return guessed.get()
                     .thenCompose(ready -> ready.map(one ->
                                     signGuessed(request, one, remaining.minusNanos(nanoTime.getAsLong() - startNanos)))
-                            .orElseGet(() -> notCommitted("the vote was guessed, but the log has to decide")));
+                            .orElseGet(() -> notCommitted("the vote was guessed, but the guess cannot be used, so the"
+                                    + " request must go through the Raft log")));
         }
         // In this order: a ledger that was read before this member was ready could lack entries.
         boolean counts = appliedStateCounts(request);
@@ -193,7 +194,7 @@ public final class LeaderSigning {
         if (!network.fits(asked.request(), asked.key().publicKey())) {
             Network shown = asked.network();
             return Optional.of(Reason.wrongNetwork(
-                    chain, shown, shown.equals(network) ? "the member or relay that it asks" : asSubject()));
+                    chain, shown, shown.equals(network) ? "the member or relay that serves the node" : asSubject()));
         }
         int needed = KnownVersions.firstWithSignBytesOfForks();
         if (!asked.request().isStock()
@@ -270,7 +271,7 @@ public final class LeaderSigning {
             Duration left = remaining.minusNanos(nanoTime.getAsLong() - startNanos);
             return committed.answer() instanceof Answer.Decided decided
                     ? release.resultOf(request, decided.decision(), left)
-                    : defect("the ledger answered a reservation without a decision");
+                    : defect("the ledger returned no decision for a reservation");
         });
     }
 
@@ -302,7 +303,7 @@ public final class LeaderSigning {
                 later.execute(settle);
             }
         } catch (RejectedExecutionException closing) {
-            LOG.debug("signed while the member is closing");
+            LOG.debug("signed a guessed vote while the member was shutting down");
         }
         return result.thenCombine(ready.recorded(), (signed, durable) -> signed)
                 .exceptionally(failure -> new Unanswered(ReasonCode.DISK_FAILED.because(PlainCause.of(failure))));
@@ -361,7 +362,8 @@ public final class LeaderSigning {
             return Optional.of(ReasonCode.SEALED.because(key.chainId()));
         }
         if (state.get().pause().isPresent()) {
-            return Optional.of(ReasonCode.PAUSED.because(key.chainId()).adding(", which stops raw bytes at once"));
+            return Optional.of(ReasonCode.PAUSED.because(key.chainId()).adding(", and a pause applies to raw bytes"
+                    + " immediately"));
         }
         long height = state.get().mark().height();
         return asked.network().isPremature(asked.request(), height)
@@ -374,7 +376,7 @@ public final class LeaderSigning {
         try {
             decision.run();
         } catch (RuntimeException defect) {
-            LOG.error("an observer of answers failed; the answer is unaffected", defect);
+            LOG.error("recording a signing decision failed; the response is not affected", defect);
         }
     }
 

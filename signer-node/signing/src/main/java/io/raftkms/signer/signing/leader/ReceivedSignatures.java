@@ -41,12 +41,12 @@ final class ReceivedSignatures {
             return result;
         }
         LOG.error(
-                "ALARM: the leader's signature for {} on chain {} does not match the request; not released",
+                "ALARM: the leader's signature for {} on chain {} does not match the request and was not released",
                 asked instanceof SigningRequest signing
                         ? signing.reservation().at()
                         : ((RawBytesRequest) asked).request().uniqueId(),
                 asked.key().chainId());
-        return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the leader's signature does not fit the request"));
+        return new Unanswered(ReasonCode.BAD_PEER_MESSAGE.because("the leader's signature does not match the request"));
     }
 
     private static boolean fits(SignatureVerifier verifier, SigningRequest asked, Signed signed) {

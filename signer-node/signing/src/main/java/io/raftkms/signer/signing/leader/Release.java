@@ -149,7 +149,7 @@ public final class Release {
                 .map(VerifiedKey::traits)
                 .flatMap(traits -> {
                     if (!traits.signsText()) {
-                        return Optional.of("the key is in " + traits.place() + ", which signs no " + kind);
+                        return Optional.of("the key is in " + traits.place() + ", which cannot sign " + kind);
                     }
                     return size <= traits.largestMessage()
                             ? Optional.empty()
@@ -219,7 +219,8 @@ public final class Release {
                         .filter(Release::isPrecommitForBlock)
                         .isEmpty()
                 || RawBytesGuard.mayBeSignBytes(second.get())) {
-            return defect("a second extension belongs to a precommit for a block, and must not look like sign bytes");
+            return defect("a second vote extension is only allowed on a precommit for a block, and must not look like"
+                    + " sign bytes");
         }
         return signWithExtension(key, reserved, request, remaining)
                 .thenCompose(result -> result instanceof Signed signed
@@ -232,7 +233,7 @@ public final class Release {
         Optional<CanonicalMessage> message = CanonicalMessage.parse(reserved);
         if (message.isEmpty()
                 || !message.get().at().equals(Optional.of(request.reservation().at()))) {
-            return defect("the decision is about another position");
+            return defect("the decision is for a different position");
         }
         Instant timestamp = message.get() instanceof CanonicalVote vote
                 ? vote.timestamp()
@@ -240,7 +241,7 @@ public final class Release {
         Optional<ByteString> extension =
                 request.extensionIsEmpty() && !key.traits().signsText() ? Optional.empty() : request.extensionBytes();
         if (extension.isPresent() && !isPrecommitForBlock(message.get())) {
-            return defect("an extension belongs to a precommit for a block only");
+            return defect("a vote extension is only allowed on a precommit for a block");
         }
         CompletableFuture<ByteString> signature = key.sign(reserved, remaining);
         if (extension.isEmpty()) {

@@ -35,7 +35,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
      */
     record Established(NodeId peer) {}
 
-    private static final String RIGHT_PORT = "; addr needs the port of its priv_validator_laddr";
+    private static final String RIGHT_PORT = "; set addr to the port of the node's priv_validator_laddr";
 
     private final SecretConnection connection;
     private final Optional<NodeId> pin;
@@ -78,9 +78,8 @@ final class HandshakeHandler extends ChannelDuplexHandler {
                 throw new ViolationException(
                         CloseReason.WRONG_NODE,
                         ReasonCode.WRONG_NODE.because("the validator node has id " + peer + ", but addr pins "
-                                + pin.get() + "; stock nodes choose a"
-                                + " new id for this listener at every start, so remove the pin from addr unless this"
-                                + " node is known to keep its id"),
+                                + pin.get() + "; unmodified nodes generate a new id for this port at every start, so"
+                                + " remove the id from addr unless you know that this node keeps its id"),
                         null);
             }
             ctx.fireUserEventTriggered(new Established(peer));
@@ -100,7 +99,7 @@ final class HandshakeHandler extends ChannelDuplexHandler {
     static void requireNoHttp(byte[] firstBytes) throws ViolationException {
         if (text(firstBytes).startsWith("HTTP/")) {
             throw ViolationException.wrongPort(
-                    "an HTTP server answers there, such as the RPC port of a node" + RIGHT_PORT);
+                    "an HTTP server answers at this address, possibly the RPC server of a node" + RIGHT_PORT);
         }
     }
 

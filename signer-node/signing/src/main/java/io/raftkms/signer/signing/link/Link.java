@@ -327,7 +327,7 @@ final class Link implements ConnectionOwner {
         } else if (settings.mode() == LinkMode.LEADER && !watch.leading()) {
             connection.closeNow(CloseReason.STEPPED_DOWN, ReasonCode.STEPPED_DOWN.because());
         } else if (state == LinkState.ADMITTED && !watch.leaderHeard() && connection.isIdle()) {
-            connection.closeNow(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard"));
+            connection.closeNow(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is reachable"));
         }
     }
 
@@ -455,9 +455,9 @@ final class Link implements ConnectionOwner {
                 "the host of the previous signer stopped responding, which the node notices only after 5 s";
 
         /** Timestamps of votes and this member's clock do not show which of the two causes it was. */
-        private static final String EITHER_CAUSE = "either " + SILENT_HOST + ", or the node runs v0.34, v0.37.0-10 or"
-                + " v0.38.0-5 and lost 3 s on each parked connection of a dead member; links = \"leader\" in [cluster]"
-                + " prevents that";
+        private static final String EITHER_CAUSE = "either " + SILENT_HOST + ", or the node lost 3 s on each parked"
+                + " connection of a failed member. The second cause affects v0.34, v0.37.0-10 and v0.38.0-5; to"
+                + " avoid it, set links = \"leader\" in [cluster]";
 
         private final LinkSettings settings;
         private Instant ledSince = Instant.MAX;
@@ -516,7 +516,7 @@ final class Link implements ConnectionOwner {
                 boolean takeover = Duration.between(asked, now).compareTo(NO_TAKEOVER) < 0;
                 if (takeover && waited.compareTo(SLOW_TAKEOVER) > 0) {
                     LOG.warn(
-                            "[{}] the validator node went {} ms without a signer while the cluster had a leader: {}",
+                            "[{}] the validator node had no signer for {} ms although the cluster had a leader: {}",
                             settings.id(),
                             waited.toMillis(),
                             settings.mode() == LinkMode.ALL ? EITHER_CAUSE : SILENT_HOST);

@@ -30,7 +30,7 @@ public record LinkTimings(
         Duration linger) {
     public LinkTimings {
         if (redialMin.isNegative() || redialMin.compareTo(redialMax) > 0) {
-            throw new IllegalArgumentException("redial pause from " + redialMin + " to " + redialMax);
+            throw new IllegalArgumentException("invalid range for the redial pause: " + redialMin + " to " + redialMax);
         }
     }
 

@@ -68,8 +68,8 @@ final class NoiseHandler extends ChannelDuplexHandler {
             HandshakeHandler.requireNoHttp(received);
             if (HandshakeHandler.text(received).startsWith(SECRET_CONNECTION)) {
                 throw ViolationException.wrongPort(
-                        "addr is noise://, but the node answers as on tcp:// or on its P2P port;"
-                                + " for noise:// it needs CometBFT v0.40 or later, and " + listenLine());
+                        "addr is noise://, but the node listens on tcp:// or this is its P2P port; to use noise://,"
+                                + " the node needs CometBFT v0.40 or later and " + listenLine());
             }
             ctx.fireUserEventTriggered(new Begun());
         }
@@ -95,7 +95,8 @@ final class NoiseHandler extends ChannelDuplexHandler {
                     ReasonCode.WRONG_NODE.because("the validator node has peer id " + wrong.proved() + " (node id "
                             + wrong.proved().nodeId() + "), but addr pins "
                             + address.noisePin().orElseThrow()
-                            + "; change addr only to what \"cometbft show-node-id --libp2p\" prints on your node"),
+                            + "; before you change addr, verify the id by running \"cometbft show-node-id --libp2p\""
+                            + " on your node"),
                     wrong);
         } catch (NoiseException broken) {
             throw new ViolationException("Noise: " + broken.getMessage(), broken);
@@ -118,9 +119,9 @@ final class NoiseHandler extends ChannelDuplexHandler {
             ctx.fireExceptionCaught(new ViolationException(
                     CloseReason.WRONG_NODE,
                     ReasonCode.WRONG_NODE.because(
-                            "the validator node closed the connection right after the handshake, as it does if it admits"
-                                    + " another peer id. All members need the same secret_key file; for that of this member,"
-                                    + " the node needs " + listenLine()),
+                            "the validator node closed the connection right after the handshake, probably because it"
+                                    + " expects a different peer id. All members must use the same secret_key file."
+                                    + " To accept this member's identity, the node needs " + listenLine()),
                     null));
         }
         ctx.fireChannelInactive();

@@ -127,7 +127,7 @@ public final class RelayedRequests {
     public static Reason notAllowed(RelayIdentity relay, String chainId) {
         return relay.selfSigned()
                 ? ReasonCode.RELAY_REVOKED.because(
-                        "the cluster has no definition of chain " + chainId + " that names relay " + relay.name())
+                        "the cluster has no definition of chain " + chainId + " that lists relay " + relay.name())
                 : ReasonCode.RELAY_LACKS_CHAIN.because(relay.name(), chainId);
     }
 

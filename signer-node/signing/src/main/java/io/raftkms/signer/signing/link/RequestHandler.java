@@ -81,9 +81,9 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
     private static final int ERROR_CODE = 0;
 
     /** The node's log gets no advice of its own: only the status knows enough to give any. */
-    private static final String WHERE_TO_LOOK = "; raftkms cluster status says what to do";
+    private static final String WHERE_TO_LOOK = "; run raftkms cluster status for advice";
 
-    private static final String SECOND_REQUEST = "a second request arrived before the answer to the first";
+    private static final String SECOND_REQUEST = "a second request arrived before the first was answered";
 
     private static final Logger LOG = LoggerFactory.getLogger(RequestHandler.class);
 
@@ -296,7 +296,8 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                 byte[] pong = asked.message instanceof PrivvalRequest.Ping ? ReplyCodec.pong() : asked.reader.pong();
                 reply(asked, pong, RequestOutcome.PONG, Optional.empty());
             } else {
-                reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is heard, and the node sent a ping"));
+                reset(CloseReason.LACK_OF_LEADER, ReasonCode.NO_LEADER.because("is reachable, so the node's ping was"
+                        + " not answered"));
             }
             return;
         }
@@ -365,7 +366,7 @@ final class RequestHandler extends SimpleChannelInboundHandler<PrivvalRequest> {
                                     .filter(known -> !known.kinds().isEmpty())
                                     .orElseGet(Network::ofRawBytes))
                             : ReasonCode.INVALID_REQUEST.because(
-                                    "these raw bytes are not in the layout of " + network.title() + "'s nodes"));
+                                    "these raw bytes are not in the format used by " + network.title() + " nodes"));
         }
         return fault(named, asked.reader)
                 .map(why -> named instanceof PrivvalRequest.PubKey ? why : withRequest(why, named));

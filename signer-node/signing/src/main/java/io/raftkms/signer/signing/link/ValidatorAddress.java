@@ -23,7 +23,7 @@ public sealed interface ValidatorAddress {
     record Tcp(Optional<NodeId> pin, String host, int port, Optional<String> noisePin) implements ValidatorAddress {
         public Tcp {
             if (noisePin.isPresent() && (pin.isEmpty() || !pin.equals(readNoisePin(noisePin.get())))) {
-                throw new IllegalArgumentException(noisePin.get() + " is not the pin " + pin);
+                throw new IllegalArgumentException(noisePin.get() + " does not match the pinned id " + pin);
             }
         }
 

@@ -146,7 +146,7 @@ public final class ValidatorLinks implements AutoCloseable {
             Link link = new Link(validator, loops.next(), dialer, collaborators, random);
             Optional.ofNullable(ended.get(validator.id())).ifPresent(link::succeed);
             if (all.putIfAbsent(validator.id(), link) != null) {
-                throw new IllegalArgumentException("two links " + validator.id());
+                throw new IllegalArgumentException("duplicate link " + validator.id());
             }
         }
         return Collections.unmodifiableMap(all);

@@ -24,25 +24,25 @@ public enum ReasonCode {
     NOT_ENROLLED(
             "the key is not enrolled",
             "key is not enrolled on chain %s",
-            s -> "enrol the key with raftkms state import, or with raftkms state init if it has never signed on "
-                    + s.chainId() + " (docs/life-cycle.md)"),
+            s -> "enroll the key with raftkms state import, or with raftkms state init if the key has never signed on "
+                    + s.chainId() + " (docs/operate/chains/take-over.md)"),
     SEALED(
             "the key is sealed",
-            "key is sealed on chain %s and was handed to another signer or cluster",
-            s -> "if the other signer signs now, remove the chain from the configuration; to use the key here again,"
-                    + " stop that signer and import its newest state file with raftkms state import"),
+            "key is sealed on chain %s because it was handed over to another signer or cluster",
+            s -> "if another signer now uses the key, remove the chain from the configuration; to use the key here"
+                    + " again, stop that signer and import its latest state file with raftkms state import"),
     PAUSED("the key is paused", "key is paused on chain %s", s -> s.chainCommand("resume")),
     CONFLICT(
             "the request conflicts with an earlier signature",
-            "conflicting data: other bytes were signed at this height, round and step",
-            s -> "look for a second node with the key; this names the node that asked: "
+            "conflicting data: different bytes were already signed at this height, round and step",
+            s -> "check whether a second node uses the key; to see which node sent the request, run: "
                     + s.command("audit conflicts")),
     HEIGHT_REGRESSION("the node asks for a height below the mark", "height regression", ReasonCode::belowMark),
     ROUND_REGRESSION("the node asks for a round below the mark", "round regression", ReasonCode::belowMark),
     STEP_REGRESSION("the node asks for a step below the mark", "step regression", ReasonCode::belowMark),
     BEYOND_JUMP_LIMIT(
             "the node asks for a height far above the mark",
-            "height is too far above the last one",
+            "height is too far above the high-water mark",
             s -> confirming("the height", false, s)),
     MALFORMED(
             "the request is malformed",
@@ -53,163 +53,170 @@ public enum ReasonCode {
             "the chain has not confirmed the high-water mark yet",
             s -> confirming("the mark", true, s)),
     GUESSED(
-            "an earlier leader may have signed another vote there",
-            "another vote was reserved here by a member that led before, and may have been signed",
-            s -> "the next vote is not affected; only if the chain is halted and waits for this vote, run this and then"
-                    + " restart the node: " + s.chainCommand("state free")),
+            "a previous leader may have signed a different vote at this position",
+            "another vote was reserved at this position by a previous leader and may have been signed",
+            s -> "the next vote is not affected, so act only if the chain is halted and waiting for this vote; in"
+                    + " that case, run this command and then restart the node: " + s.chainCommand("state free")),
 
     // Refusals by a link, or by one member.
     WRONG_CHAIN(
-            "the node asks for another chain", "this link signs on chain %s, not on %s", ReasonCode::forAnotherChain),
+            "the node asks for a different chain", "this link signs on chain %s, not on %s", ReasonCode::forAnotherChain),
     INVALID_REQUEST(
             "the request is invalid",
             "the request is invalid: %s",
             s -> "check that the node runs a supported version of CometBFT; the log of " + s.holder()
-                    + " has each refusal"),
+                    + " lists each refused request"),
     ABOVE_MAX_HEIGHT(
             "the node asks for a height above max_height",
             "height %s is above max_height %s",
-            s -> s.inLinkTable("if the chain continues, raise or remove max_height", "--max-height HEIGHT")),
+            s -> s.inLinkTable("to keep signing on this chain, raise or remove max_height", "--max-height HEIGHT")),
     WRONG_NETWORK(
-            "the node belongs to another network than the chain's setting names",
-            "chain %s has a node of %s, and %s lacks network = \"%s\"",
+            "the chain's network setting does not match the node",
+            "chain %s has a node of the %s network, but %s is not configured with network = \"%s\"",
             ReasonCode::setNetwork),
     RAW_BYTES_OFF(
             "raw bytes are not allowed on the chain",
-            "raw bytes are not signed on chain %s: %s lacks %s in its [[chain]] table",
+            "raw bytes are not signed on chain %s: %s does not set %s in its [[chain]] table",
             ReasonCode::allowRawBytes),
     RAW_BYTES_TOO_EARLY(
-            "the node asks for raw bytes of a height far above the mark",
+            "the node asks to sign raw bytes for a height far above the mark",
             "the raw bytes of %s belong to a height far above the last signed height, %s",
-            s -> "nothing to do if the node has missed blocks: they are signed again after its next vote; otherwise"
-                    + " check who controls the node"),
+            s -> "nothing to do if the node has missed blocks, because raw bytes are signed again after its next"
+                    + " vote; otherwise check whether the node is compromised"),
     UPGRADE_NOT_FINAL(
             "the log version is too old for the chain's network",
-            "the votes of %s need log entries of version %s, and this cluster still writes an older version",
-            s -> "once all members are upgraded: " + s.command("cluster finalize-upgrade")),
+            "the votes of %s need log entries of version %s, but this cluster still writes an older version",
+            s -> "upgrade all members, then run: " + s.command("cluster finalize-upgrade")),
     KEY_CANNOT_SIGN(
             "the key cannot sign this kind or size of message",
             "%s",
-            s -> "move the key to a provider that can sign these messages (docs/keys.md)"),
+            s -> "move the key to a provider that can sign these messages (docs/operate/keys/README.md)"),
     LEADER_TOO_OLD(
-            "the leader's release does not sign raw bytes",
+            "the leader runs a release that cannot sign raw bytes",
             "the leader, %s, runs an older release, which does not sign raw bytes",
             s -> "upgrade all members"),
     RELAY_REVOKED(
             "the members refuse the relay",
             "%s",
             s ->
-                    "if the relay is revoked, create one with another name, with raftkms cluster relay add (docs/relay.md)"),
+                    "if the relay is revoked, use raftkms cluster relay add to create a relay with a different name"
+                            + " (docs/operate/relays/set-up.md)"),
     RELAY_LACKS_CHAIN(
-            "the relay's certificate does not name the chain",
-            "the certificate of relay %s does not name chain %s",
+            "the relay's certificate does not list the chain",
+            "the certificate of relay %s does not list chain %s",
             s -> renewing(s.holder(), s.chainId())),
     RELAY_PORT_IN_USE(
-            "two chains name one port on the relay's host",
-            "%s belongs to the node of chain %s",
-            s -> "give the node of " + s.chainId() + " another port, in its priv_validator_laddr and in the --relay of"
-                    + " raftkms chain set; or delete the other chain's [[validator]] from the relay.toml of "
+            "two chains use the same port on the relay's host",
+            "%s is already used by the node of chain %s",
+            s -> "choose a different port for the node of "
+                    + s.chainId() + ", and set it both in priv_validator_laddr and with raftkms"
+                    + " chain set --relay; alternatively, delete the other chain's [[validator]] table from the"
+                    + " relay.toml of "
                     + s.holder()),
     RELAY_MISCONFIGURED(
-            "the relay cannot use a table or an identity key",
+            "the relay cannot use part of its configuration or an identity key",
             "%s",
-            s -> "correct the relay.toml of " + s.holder() + ", or the file that it names, and reload the relay"),
+            s -> "fix the relay.toml of " + s.holder() + " or the key file that it refers to, then reload the"
+                    + " relay"),
     KEY_NOT_CONFIGURED(
-            "the members do not have the relay's key",
+            "the members do not have the key that the relay asks for",
             "no member that answers has %s on chain %s",
-            s -> "if the chain has a new id, set it in the relay.toml of " + s.holder()
-                    + " and issue a certificate for it"
-                    + " with raftkms cluster relay renew; otherwise add the chain and its key to every member's"
-                    + " configuration, then run on each: " + s.command("reload")),
+            s -> "if the chain has a new id, set that id in the relay.toml of " + s.holder()
+                    + " and issue a new certificate with raftkms cluster relay renew; otherwise add the chain and its"
+                    + " key to every member's configuration, then run on each member: " + s.command("reload")),
     SEVERAL_KEYS(
-            "the relay does not know which key its node has",
+            "the relay does not know which key its node uses",
             "chain %s has %s keys",
-            s -> s.inLinkTable("set key to the address of the node's key")),
+            s -> s.inLinkTable("set \"key\" to the address of the node's consensus key")),
 
     // Requests without an answer. The node asks again.
     NO_LEADER(
             "the cluster has no leader",
             "no leader %s",
-            s -> "start a majority of the members; if they run, this tests their ports: " + s.command("doctor")),
+            s -> "start a majority of the members; if they are already running, test their ports: "
+                    + s.command("doctor")),
     LEADER_UNREACHABLE(
-            "the leader does not answer",
+            "the leader is unreachable",
             "call to the leader failed: %s",
-            s -> "open the leader's peer port to the other members; this tests the ports: " + s.command("doctor")),
+            s -> "allow the other members to connect to the leader's peer port; to test the ports, run: "
+                    + s.command("doctor")),
     MEMBERS_UNREACHABLE(
-            "no member answers the relay",
+            "the relay cannot reach any member",
             "no member answers%s",
-            s -> "start the members, or open their peer ports to " + s.holder()),
+            s -> "start the members, or allow connections to their peer ports from " + s.holder()),
     NOT_COMMITTED(
             "the leader cannot commit the request",
             "%s",
-            s -> "check that a majority of the members runs, and test their disks and ports: " + s.command("doctor")),
+            s -> "check that a majority of the members are running, and test their disks and ports: "
+                    + s.command("doctor")),
     KEY_UNUSABLE("the leader has no usable key", "this member has no usable key for chain %s", ReasonCode::testKey),
-    KEY_FAILED("the key gives no signature", "the key gave no signature: %s", ReasonCode::testKey),
+    KEY_FAILED("the key failed to sign", "the key gave no signature: %s", ReasonCode::testKey),
     TOO_LATE(
             "the leader takes too long",
             "no time was left to sign",
-            s -> "measure the leader's disk and network, on the leader: " + s.command("doctor")),
+            s -> "test the disk and the network by running this command on the leader: " + s.command("doctor")),
     DISK_FAILED(
             "the leader cannot write to its disk",
             "the record of guesses could not be written: %s",
-            s -> "check the leader's disk, on the leader: " + s.command("doctor")),
+            s -> "check the disk by running this command on the leader: " + s.command("doctor")),
     BAD_PEER_MESSAGE(
-            "a member or relay sent an unusable message",
+            "a member or relay sent an invalid message",
             "%s",
-            s -> "run the same release on all members and relays; if they do, " + reportDefect(s)),
+            s -> "run the same release on all members and relays; if the releases already match, " + reportDefect(s)),
     NOT_AWAITED(
-            "the answer came after its connection had ended",
-            "%s no longer waits",
-            s -> "nothing to do: the node asks again, or has its answer from another member"),
+            "the response was ready only after the connection had closed",
+            "%s no longer waits for the response",
+            s -> "nothing to do: the node retries the request or already has a response from another member"),
 
     // Why a link has no connection. A request that was outstanding at that moment has the same reason.
-    NODE_NOT_LISTENING("the node does not listen", "%s", s -> "start the node, or check its priv_validator_laddr"),
-    UNKNOWN_HOST("the node's host name is unknown", "%s", s -> s.inLinkTable("correct addr")),
+    NODE_NOT_LISTENING("the node is not listening", "%s", s -> "start the node, or check its priv_validator_laddr"),
+    UNKNOWN_HOST("the node's host name cannot be resolved", "%s", s -> s.inLinkTable("fix the host name of the node")),
     NODE_UNREACHABLE(
             "the node is unreachable",
             "%s",
-            s -> "check that the node's host runs, and that " + s.holder()
-                    + " may connect to its priv_validator_laddr"),
+            s -> "check that the node's host is running, and that " + s.holder()
+                    + " is allowed to connect to the node's priv_validator_laddr"),
     NODE_CLOSED(
             "the node closed the connection",
             "the validator node closed the connection",
-            s -> "start the node if it has exited; its log has the cause"),
+            s -> "start the node if it has exited, and check its log for the cause"),
     NO_HANDSHAKE(
             "the node closed the connection without a handshake",
             "the validator node closed the connection without a handshake; if its priv_validator_laddr is noise://,"
                     + " addr must be noise://NODE-ID@host:port",
-            s -> s.inLinkTable("if the node runs, make addr match its priv_validator_laddr")),
+            s -> s.inLinkTable("if the node is running, set addr to match its priv_validator_laddr")),
     CONNECTION_LOST(
             "the connection to the node was lost",
             "connection lost: %s",
-            s -> "start the node if it has exited; otherwise check the network between it and " + s.holder()),
+            s -> "start the node if it has exited; otherwise check the network between the node and " + s.holder()),
     NODE_SILENT(
-            "the node is connected and sends nothing",
+            "the node is connected but sends nothing",
             "no data from the validator node for %s s",
-            s -> "check whether the node's process hangs, and restart it if so"),
+            s -> "check whether the node has hung, and restart it if so"),
     WRONG_PORT(
-            "addr is not the node's port for signers",
+            "addr does not point to the node's remote signer port",
             "%s",
-            s -> s.inLinkTable("make addr match the node's priv_validator_laddr")),
+            s -> s.inLinkTable("set addr to match the node's priv_validator_laddr")),
     WRONG_NODE(
-            "the node and the link do not accept each other's id",
+            "the node or the signer has an unexpected id",
             "%s",
-            s -> s.inLinkTable("correct the id in addr, or secret_key,")),
+            s -> s.inLinkTable("fix the node id (addr) or the identity key (secret_key)")),
     PROTOCOL_VIOLATION(
             "the node violates the protocol",
             "%s",
-            s -> "check that addr is the priv_validator_laddr of a node with a supported version of CometBFT"),
+            s -> "check that addr points to the node's priv_validator_laddr, and that the node runs a supported"
+                    + " version of CometBFT"),
     KEY_WITHHELD(
-            "the key is not the enrolled one",
-            "this member's key for chain %s is not the enrolled key; not offering it to the node",
-            s -> "put the enrolled key in its place, then run on that member: " + s.command("reload")),
-    STEPPED_DOWN("the member no longer leads", "this member is no longer the leader", ReasonCode::anotherTakesOver),
-    OTHER_IS_NEARER("another member is nearer to the node", "%s", ReasonCode::anotherTakesOver),
+            "the configured key is not the enrolled key",
+            "this member's key for chain %s is not the enrolled key, so the member does not offer it to the node",
+            s -> "replace the configured key with the enrolled key, then run on that member: " + s.command("reload")),
+    STEPPED_DOWN("the member is no longer the leader", "this member is no longer the leader", ReasonCode::anotherTakesOver),
+    OTHER_IS_NEARER("another member is closer to the node", "%s", ReasonCode::anotherTakesOver),
     STOPPED("the link was stopped", "this member is shutting down", ReasonCode::anotherTakesOver),
 
-    DEFECT("raftkms has a defect", "unexpected failure: %s", ReasonCode::reportDefect),
+    DEFECT("an internal error occurred in raftkms", "unexpected failure: %s", ReasonCode::reportDefect),
     /** The code of a newer release, or a sentence of an older one that {@link OlderReasons} does not know. */
-    UNKNOWN("another release reports a failure", "%s", s -> "read the log of " + s.holder());
+    UNKNOWN("a different release of raftkms reported an unknown failure", "%s", s -> "read the log of " + s.holder());
 
     private final String summary;
     private final String sentence;
@@ -274,25 +281,29 @@ public enum ReasonCode {
     private static String confirming(String what, boolean byNodeInOldLog, Situation s) {
         if (s.haltedAt().isPresent()) {
             long height = s.haltedAt().getAsLong();
-            return "only if the chain waits for this validator at height " + height + ", and nobody has signed with the"
-                    + " key at that height, run this and then restart the node: " + s.chainCommand("state raise")
+            return "act only if the chain is waiting for this validator at height "
+                    + height + " and the key has never signed"
+                    + " at that height; in that case, run this command and then restart the node: "
+                    + s.chainCommand("state raise")
                     + " --height " + (height - 1) + " --chain-waits";
         }
-        String byNode = "nothing to do: the node confirms " + what + " with precommits for two blocks in a row";
+        String byNode = "nothing to do: the node will confirm " + what + " by requesting precommits for two blocks in a"
+                + " row";
         return switch (s.rpc()) {
-            case CONFIRMS -> "nothing to do: the chain's RPC confirms " + what + " in about two blocks";
+            case CONFIRMS -> "nothing to do: the chain's RPC will confirm " + what + " in about two blocks";
             case NEEDS_UPGRADE ->
-                "let the chain's RPC confirm " + what + ", once all members are upgraded: "
+                "to let the chain's RPC confirm " + what + ", upgrade all members and then run: "
                         + s.command("cluster finalize-upgrade");
             case NONE ->
                 s.request().onlyNil()
-                        ? "the node votes for nil, which does not confirm " + what + "; run this with the URL of a"
-                                + " node's RPC: " + s.chainCommand("state confirm") + " --rpc URL"
+                        ? "the node votes for nil, which does not confirm " + what + "; run this command with the URL"
+                                + " of a node's RPC endpoint: " + s.chainCommand("state confirm") + " --rpc URL"
                         : byNode;
             case NONE_AND_OLD_LOG ->
                 byNodeInOldLog && !s.request().onlyNil()
                         ? byNode
-                        : "the chain can confirm " + what + " only after the upgrade; once all members are upgraded: "
+                        : "the chain can confirm " + what + " only after the cluster upgrade is finalized; upgrade"
+                                + " all members, then run: "
                                 + s.command("cluster finalize-upgrade");
         };
     }
@@ -302,7 +313,8 @@ public enum ReasonCode {
                 ? s.inChainTable(
                         "network = \"" + s.network().get() + "\"",
                         "--network " + s.network().get())
-                : "choose the node's network (docs/networks.md), and " + s.inChainTable("network", "--network NAME");
+                : "look up the node's network in docs/reference/networks.md, and "
+                        + s.inChainTable("network", "--network NAME");
     }
 
     private static String allowRawBytes(Situation s) {
@@ -329,18 +341,19 @@ public enum ReasonCode {
         }
         String resumes = "signing resumes at height " + (wholeHeight ? mark.height() + 1 : mark.height());
         return s.haltedAt().isPresent()
-                ? resumes + ", so the chain must get there without this validator; only if the chain was restarted at a"
-                        + " lower height, lower the mark (docs/life-cycle.md)"
+                ? resumes + ", so the chain must reach that height without this validator; lower the mark only if the"
+                        + " chain was restarted at a lower height (docs/operate/chains/lower-mark.md)"
                 : "let the node catch up with the chain; " + resumes;
     }
 
     private static String forAnotherChain(Situation s) {
         if (s.holder().kind() != HolderKind.RELAY) {
-            return s.inLinkTable("correct the chain id, or the address of the node,");
+            return s.inLinkTable("fix the chain id or the node's address");
         }
         String chain = s.request().otherChain().orElse("ID");
-        return "if the node is on the right chain, set chain_id = \"" + chain + "\" in the relay.toml of " + s.holder()
-                + "; if its certificate lacks that chain, " + renewing(s.holder(), chain);
+        return "if the node is on the correct chain, set chain_id = \""
+                + chain + "\" in the relay.toml of " + s.holder()
+                + "; if the relay's certificate does not list that chain, " + renewing(s.holder(), chain);
     }
 
     /** The CA is kept offline, so no member knows its path. The new certificate keeps the relay's other chains. */
@@ -349,20 +362,21 @@ public enum ReasonCode {
                 .distinct()
                 .map(chain -> " --chain-id " + chain)
                 .collect(Collectors.joining());
-        return "issue a new certificate in the directory that holds the cluster's ca directory, copy renewed/tls to the"
-                + " relay's home, and restart the relay: raftkms cluster relay renew " + relay.name()
+        return "issue a new certificate, copy renewed/tls to the relay's home directory, and restart the relay; to"
+                + " issue the certificate, run this command in the directory that contains the cluster's ca"
+                + " directory: raftkms cluster relay renew " + relay.name()
                 + " --ca ca --out renewed" + chains;
     }
 
     private static String testKey(Situation s) {
-        return "read the leader's log, and test the key on the leader: " + s.command("doctor");
+        return "read the leader's log, and test the key by running this command on the leader: " + s.command("doctor");
     }
 
     private static String anotherTakesOver(Situation unused) {
-        return "nothing to do: the node turns to another member";
+        return "nothing to do: the node switches to another member";
     }
 
     private static String reportDefect(Situation s) {
-        return "report this as a defect, with the logs of the leader and of " + s.holder();
+        return "report this as a bug, and include the logs of the leader and of " + s.holder();
     }
 }

@@ -98,7 +98,8 @@ public record Situation(
     String inChainTable(String setting, String options) {
         return defined
                 ? "run: " + chainSet(options)
-                : "set " + setting + " in its [[chain]] table on every member, then run on each: " + command("reload");
+                : "set " + setting + " in the [[chain]] table on every member, then run on each member: "
+                        + command("reload");
     }
 
     /** Says where to change the address of the node, and how to apply it. */
@@ -116,7 +117,8 @@ public record Situation(
         return change
                 + switch (holder.kind()) {
                     case THIS_MEMBER -> " in " + configuration + ", then run: " + command("reload");
-                    case OTHER_MEMBER -> " in the raftkms.toml of " + holder + ", then run raftkms reload there";
+                    case OTHER_MEMBER -> " in the raftkms.toml of " + holder + ", then run raftkms reload on that"
+                            + " member";
                     case RELAY -> " in the relay.toml of " + holder + ", then restart the relay";
                 };
     }

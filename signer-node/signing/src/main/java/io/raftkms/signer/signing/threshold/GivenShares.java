@@ -233,7 +233,7 @@ final class GivenShares implements AutoCloseable {
             byte[] content = Files.readAllBytes(path);
             given = new OfKey(new RandomAccessFile(path.toFile(), "rw"));
             if (content.length > 0 && !read(content, 0, given) && !read(content, SECOND_COPY, given)) {
-                LOG.warn("{} is damaged, and begins anew from the ledger", path);
+                LOG.warn("{} is damaged and will be rebuilt from the ledger", path);
             }
             keys.put(key, given);
         }

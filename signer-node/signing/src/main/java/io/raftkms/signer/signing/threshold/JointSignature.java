@@ -184,8 +184,8 @@ final class JointSignature {
             return () -> {};
         }
         reasons.addAll(ofKey.obstacles(own));
-        String why = "a signature needs " + own.threshold() + " members with shares that fit ("
-                + (reasons.isEmpty() ? "the cluster has fewer" : String.join("; ", reasons)) + ")";
+        String why = "a signature needs " + own.threshold() + " members with matching key shares ("
+                + (reasons.isEmpty() ? "the cluster has too few" : String.join("; ", reasons)) + ")";
         return () -> result.completeExceptionally(new KeyUnusableException(why));
     }
 
@@ -206,7 +206,8 @@ final class JointSignature {
                 .whenComplete((reached, late) -> run(() -> {
                     // Fails just before the deadline, because a missed deadline would count against the key.
                     ShareRefusal.unless(
-                            late == null, "the partners give no share for a guess that has not become the mark");
+                            late == null, "the other members do not provide signature shares for a guess that has not"
+                                    + " become the mark");
                     goOn();
                 }));
     }
@@ -286,7 +287,7 @@ final class JointSignature {
 
         void committed(MemberId other, Pair pair) {
             if (pair.theirs().index() != circle.others().get(other).getIndex()) {
-                failed(other, new ShareRefusal(other.name() + ": it has another share now"));
+                failed(other, new ShareRefusal(other.name() + ": it now has a different key share"));
                 return;
             }
             boolean complete;
@@ -349,7 +350,7 @@ final class JointSignature {
                         Optional.of(new Early(
                                 around.member().self(), around.member().ledger(), low)));
             } catch (ShareRefusal refusal) {
-                throw new ShareRefusal("this member gives no share: " + refusal.getMessage());
+                throw new ShareRefusal("this member refuses to provide its signature share: " + refusal.getMessage());
             }
         }
 
@@ -397,9 +398,10 @@ final class JointSignature {
                                 .findFirst();
                 if (culprit.isPresent()) {
                     LOG.warn(
-                            "member {} sent a wrong signature share",
+                            "member {} sent an invalid signature share",
                             culprit.get().name());
-                    failed(culprit.get(), new ShareRefusal(culprit.get().name() + ": it sent a wrong share"));
+                    failed(culprit.get(), new ShareRefusal(culprit.get().name() + ": it sent an invalid signature"
+                            + " share"));
                     return;
                 }
                 // If it is wrong and no partner is to blame, the caller's own check raises the alarm.

@@ -83,9 +83,9 @@ final class JointSigning {
                     "key {}: {}",
                     ConsensusAddress.of(key),
                     allowed
-                            ? "votes are guessed again"
+                            ? "guess_votes is in effect again"
                             : "guess_votes has no effect while fewer than " + (2 * own.threshold() - 1)
-                                    + " members answer and prove that they have a share");
+                                    + " members are reachable and have proved that they hold a key share");
         }
         return allowed;
     }
@@ -108,10 +108,10 @@ final class JointSigning {
             Holding holding = partners.holding(other).orElse(Holding.getDefaultInstance());
             String why = partners.trouble(other);
             if (why.isEmpty() && holding.getPublicSharesCount() == 0) {
-                why = holding.getKind() == Holding.Kind.WHOLE_KEY ? "it has the whole key" : "it has no share";
+                why = holding.getKind() == Holding.Kind.WHOLE_KEY ? "it has the whole key" : "it has no key share";
             } else if (why.isEmpty()
                     && circles.stream().noneMatch(circle -> circle.others().containsKey(other))) {
-                why = "its share does not fit, or too few others do";
+                why = "its key share does not match, or too few other shares match";
             }
             if (!why.isEmpty()) {
                 obstacles.add(other.name() + ": " + why);

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 final class Partners {
     private static final Duration ANSWER = Duration.ofSeconds(2);
     private static final int LONGEST_REFUSAL = 400;
-    private static final String SILENT = "it does not answer";
+    private static final String SILENT = "it is unreachable";
 
     /** Makes a call to a member, which may be this one. */
     @FunctionalInterface
@@ -64,7 +64,7 @@ final class Partners {
         /** Null before the first reply. */
         Holding holding;
         /** Why it is avoided; empty after any reply. */
-        String trouble = "it has not answered yet";
+        String trouble = "it has not responded yet";
 
         /** The last call got no reply. */
         boolean silent;
@@ -152,7 +152,7 @@ final class Partners {
 
     /** Until its next reply, other members are asked first. */
     synchronized void slow(MemberId other) {
-        of(other).trouble = "it does not answer in time";
+        of(other).trouble = "it did not respond in time";
     }
 
     /** Asks a member what it holds, and measures the round trip. */

@@ -72,7 +72,7 @@ final class Plans {
                         && threshold >= 2
                         && threshold <= indices
                         && plan.getGeneration() > Math.max(0, plan.getTerms().getBase()),
-                "the plan is not valid");
+                "the resharing plan is invalid");
     }
 
     static Reshare.Builder step(Reshare.Step step, Plan plan) {
@@ -94,7 +94,7 @@ final class Plans {
 
     static String describe(Plan plan, MemberId coordinator) {
         String purpose = plan.getPurpose().name().toLowerCase(Locale.ROOT).replace('_', ' ');
-        return "generation " + plan.getGeneration() + " (" + purpose + ", begun by " + coordinator.name() + "): "
+        return "generation " + plan.getGeneration() + " (" + purpose + ", started by " + coordinator.name() + "): "
                 + describe(plan.getTerms());
     }
 

@@ -99,7 +99,8 @@ final class ReshareCoordinator {
                                 || survey.answer(other)
                                         .filter(one -> one.getPublicSharesCount() > 0)
                                         .isEmpty(),
-                        "the share of " + other.name() + " does not fit; a repair of that member refreshes all shares");
+                        "the key share of " + other.name() + " does not match; repair that member instead, which also"
+                                + " refreshes all shares");
             }
             return refresh(survey, terms, Plan.Purpose.REFRESH);
         });
@@ -109,16 +110,17 @@ final class ReshareCoordinator {
         Reshared done = run(survey, terms, purpose);
         ShareRefusal.unless(
                 done.missing() == 0,
-                "this member has missed the newest shares, or not all members reach each other; try the command on another member");
+                "this member does not have the latest share generation, or some members cannot reach each other; run"
+                        + " the command on another member");
         ShareRefusal.unless(
-                done.settled(), "the new shares are stored, but not every member has deleted its old one yet");
+                done.settled(), "the new key shares are stored, but some members have not deleted their old share yet");
         return done;
     }
 
     /** Consents that a member gets a share, and makes it if enough holders have consented. */
     CompletableFuture<Reshared> repair(ShareKeyFile file, String name) {
         return command(file, survey -> {
-            ShareRefusal.unless(!name.equals(self.name()), "run this on other members, not on " + name);
+            ShareRefusal.unless(!name.equals(self.name()), "run this command on other members, not on " + name);
             MemberId newcomer = named(name);
             Terms terms = survey.repair(newcomer);
             boolean fits = terms.containsHolders(newcomer.toString())
@@ -128,8 +130,8 @@ final class ReshareCoordinator {
                 boolean current = holder.equals(self) || survey.base().others().containsKey(holder);
                 ShareRefusal.unless(
                         !fits || current || terms.getAbsentCount() == 0,
-                        name + " has its share, but " + holder.name() + " has missed that generation; on "
-                                + terms.getThreshold() + " other holders run: raftkms cluster shares repair "
+                        name + " already has its key share, but " + holder.name() + " missed that generation; on "
+                                + terms.getThreshold() + " other share holders, run: raftkms cluster shares repair "
                                 + holder.name());
             }
             return fits ? unchanged(survey, terms) : consentAndRun(survey, terms, Plan.Purpose.REPAIR);
@@ -146,7 +148,8 @@ final class ReshareCoordinator {
                     .filter(leader -> !holders.contains(leader))
                     .ifPresent(leader -> {
                         throw new ShareRefusal(leader.name()
-                                + " leads, and could not sign without a share; first run: raftkms cluster transfer --to "
+                                + " is the leader and would be unable to sign without a key share; first run: raftkms"
+                                + " cluster transfer --to "
                                 + names.get(0));
                     });
             Terms terms = survey.reshare(threshold, holders);
@@ -166,8 +169,9 @@ final class ReshareCoordinator {
                 .named(name)
                 .map(MemberSettings.Member::id)
                 .filter(around.member().group()::isVoterWithKeys)
-                .orElseThrow(() -> new ShareRefusal("no member that can have a share is named " + name
-                        + "; add a new member first. Witnesses and listeners get no share"));
+                .orElseThrow(() -> new ShareRefusal("there is no member named " + name
+                        + " that can hold a key share; add the member first. Witnesses and listeners cannot hold key"
+                        + " shares"));
     }
 
     /** The survey begins only when a thread is free, so that it is fresh. */
@@ -352,7 +356,7 @@ final class ReshareCoordinator {
                     refreshing.set(false);
                     if (failure != null) {
                         LOG.warn(
-                                "{} the automatic refresh of key {} failed, and will be repeated: {}",
+                                "{} the automatic refresh of key {} failed and will be retried: {}",
                                 MessageCode.SHARES_NOT_RENEWED,
                                 ConsensusAddress.of(file.publicKey()),
                                 ShareRefusal.reason(failure));

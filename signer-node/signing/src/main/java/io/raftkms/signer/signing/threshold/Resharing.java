@@ -168,7 +168,7 @@ final class Resharing {
                 () -> {
                     consent = Optional.of(new Consent(terms, around.nanoTime().getAsLong() + CONSENT.toNanos()));
                     storedSinceConsent = false;
-                    report("consented", "the operator consents to new shares: " + describe(terms));
+                    report("consented", "the operator consented to new key shares: " + describe(terms));
                 },
                 around.files());
     }
@@ -186,7 +186,7 @@ final class Resharing {
                         now -> CompletableFuture.completedFuture(
                                 Reply.newBuilder().addAllFloors(rule.positions(key))));
             case FINISH -> finish(caller, file, plan);
-            case UNKNOWN, UNRECOGNIZED -> throw new ShareRefusal("it does not know this step");
+            case UNKNOWN, UNRECOGNIZED -> throw new ShareRefusal("it does not support this resharing step");
         };
     }
 
@@ -199,11 +199,11 @@ final class Resharing {
     private Attempt running(Plan plan) {
         expire();
         return attempt.filter(one -> one.plan.equals(plan))
-                .orElseThrow(() -> new ShareRefusal("it has restarted, or has begun another resharing"));
+                .orElseThrow(() -> new ShareRefusal("it has restarted or has started a different resharing"));
     }
 
     private static Attempt coordinatedBy(MemberId caller, Attempt now) {
-        ShareRefusal.unless(now.coordinator.equals(caller), "another member has begun this resharing");
+        ShareRefusal.unless(now.coordinator.equals(caller), "this resharing was started by a different member");
         return now;
     }
 
@@ -211,10 +211,10 @@ final class Resharing {
         Terms terms = plan.getTerms();
         requireWellFormed(plan);
         ShareRefusal.unless(
-                plan.getGeneration() <= Plans.highestGeneration(around.clock()), "the generation is too high");
+                plan.getGeneration() <= Plans.highestGeneration(around.clock()), "the generation number is too high");
         boolean consented = consent.filter(one -> one.terms.equals(terms)).isPresent();
         if (plan.getPurpose() == Plan.Purpose.AUTOMATIC_REFRESH) {
-            ShareRefusal.unless(!isBusy(terms), "another resharing is under way");
+            ShareRefusal.unless(!isBusy(terms), "another resharing is in progress");
         }
         Attempt next = new Attempt(caller, plan, around.nanoTime().getAsLong() + ATTEMPT.toNanos());
         if (consented || isRefresh(terms, survey)) {
@@ -231,7 +231,8 @@ final class Resharing {
                     .count();
             ShareRefusal.unless(
                     (consented && !storedSinceConsent) || generations < MOST_GENERATIONS,
-                    "its file has too many generations; remove the member that its audit log names for them");
+                    "its share file contains too many generations; check its audit log to see which member started"
+                            + " them, and remove that member");
         } else if (terms.containsNewcomers(self.toString())) {
             ShareRefusal.unless(terms.getNewcomersOrThrow(self.toString()).equals(newcomerKey()), "it has restarted");
             next.receivingKey = Optional.of(newcomerKey);
@@ -268,7 +269,7 @@ final class Resharing {
                                         .getHoldersOrThrow(self.toString())
                                         .getPoint()))
                 .findFirst()
-                .orElseThrow(() -> new ShareRefusal("it has another share than the plan says"));
+                .orElseThrow(() -> new ShareRefusal("its key share does not match the resharing plan"));
     }
 
     /**
@@ -286,9 +287,10 @@ final class Resharing {
         ShareRefusal.unless(
                 plan.getGeneration() > own.get(0).generation() && own.get(0).index() == index(plan, self),
                 newcomer
-                        ? "the new share cannot be stored beside its old one; stop that member, and replace "
-                                + file.path() + " with a file from raftkms softsign empty-share"
-                        : "another resharing was faster");
+                        ? "it cannot store the new key share together with its old share; stop that member, and"
+                                + " replace "
+                                + file.path() + " with a file created by raftkms softsign empty-share"
+                        : "another resharing stored a new share first");
         return own;
     }
 
@@ -296,7 +298,8 @@ final class Resharing {
         Plan plan = now.plan;
         Terms terms = plan.getTerms();
         KeyShare own = now.toDeal.orElseThrow(() -> new ShareRefusal("its operator has not consented to this plan"));
-        ShareRefusal.unless(receivers(terms).contains(caller), "it has no part for this member");
+        ShareRefusal.unless(receivers(terms).contains(caller), "its resharing plan does not list the requesting"
+                + " member as a receiver");
         if (now.dealing.isEmpty()) {
             Map<Integer, ByteString> points = new HashMap<>();
             terms.getHoldersMap().values().forEach(share -> points.put(share.getIndex(), share.getPoint()));
@@ -317,7 +320,8 @@ final class Resharing {
 
     private CompletableFuture<Reply.Builder> collect(Attempt now, Reshare call) {
         Plan plan = now.plan;
-        ReceivingKey receivingKey = now.receivingKey.orElseThrow(() -> new ShareRefusal("it is no receiver"));
+        ReceivingKey receivingKey = now.receivingKey.orElseThrow(() -> new ShareRefusal("it is not a receiver in this"
+                + " resharing"));
         int index = index(plan, self);
         List<MemberId> dealers = members(call.getDealersMap().keySet().stream());
         return on(dealers, step(Reshare.Step.PART, plan), STEP.dividedBy(2))
@@ -340,7 +344,8 @@ final class Resharing {
                                                     Map.of(index, reply.getValue())));
                                 } catch (IllegalArgumentException e) {
                                     throw new ShareRefusal(
-                                            "dealer " + from.name() + " sent a wrong part: " + e.getMessage());
+                                            "dealer " + from.name() + " sent an invalid part of the new key share: "
+                                                    + e.getMessage());
                                 }
                             });
                             now.received = Optional.of(parts.share(key, plan.getGeneration()));
@@ -351,7 +356,8 @@ final class Resharing {
     }
 
     private CompletableFuture<Reply.Builder> store(ShareKeyFile file, Attempt now) {
-        KeyShare share = now.received.orElseThrow(() -> new ShareRefusal("it has not collected its parts"));
+        KeyShare share = now.received.orElseThrow(() -> new ShareRefusal("it has not collected the parts of its new"
+                + " key share"));
         now.received = Optional.empty();
         Terms terms = now.plan.getTerms();
         if (terms.containsHolders(self.toString())) {
@@ -385,7 +391,7 @@ final class Resharing {
         now.receivingKey = Optional.empty();
         report(
                 "stored",
-                "stored share " + share.index() + ", dealt by " + String.join(", ", names(now.dealers)) + ", of "
+                "stored share " + share.index() + ", dealt by " + String.join(", ", names(now.dealers)) + ", for "
                         + describe(now.plan, now.coordinator));
         return Reply.newBuilder();
     }

@@ -140,7 +140,7 @@ final class Rosters {
         try {
             rosters = Files.exists(file) ? parse(Files.readAllBytes(file)) : List.of();
         } catch (IOException | IllegalArgumentException e) {
-            LOG.warn("{} cannot be read, and begins anew from the present members: {}", file, e.getMessage());
+            LOG.warn("{} cannot be read and will be rebuilt from the current members: {}", file, e.getMessage());
             rosters = List.of();
         }
     }

@@ -35,7 +35,7 @@ final class ShareFileWatch {
         shredded.put(file.publicKey(), left && Files.notExists(file.path()));
         try {
             if (!file.shares().isEmpty() && !left && file.keepOnDisk()) {
-                String what = file.path() + " was missing, and the member has written it back from memory";
+                String what = file.path() + " was missing, and the member restored it from memory";
                 LOG.warn("{} {}", MessageCode.SHARE_UNSAVED, what);
                 audit.record("written_back", file.publicKey(), what);
             }

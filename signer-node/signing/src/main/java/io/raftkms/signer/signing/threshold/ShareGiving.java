@@ -89,7 +89,7 @@ final class ShareGiving {
     /** Draws nonces and returns their commitments. That takes a while, so a caller gets one offer at a time. */
     CompletableFuture<List<ByteString>> offer(MemberId caller, KeyShare own, Offer asked, Executor ahead) {
         Caller asking = new Caller(caller, own.publicKey());
-        ShareRefusal.unless(drawingFor.add(asking), "it is still drawing nonces for this member");
+        ShareRefusal.unless(drawingFor.add(asking), "it is still generating nonces for an earlier request");
         return CompletableFuture.supplyAsync(() -> draw(asking, own, asked), ahead)
                 .whenComplete((commitments, failure) -> drawingFor.remove(asking));
     }
@@ -153,12 +153,12 @@ final class ShareGiving {
             return session.sign(drawn.nonces, own);
         };
         if (asked.getEarly()) {
-            ShareRefusal.unless(!caller.equals(member.self()), "it is not its own partner");
+            ShareRefusal.unless(!caller.equals(member.self()), "it does not accept early requests in its own name");
             CompletableFuture<Early> logged = new CompletableFuture<>();
             awaitEntry(key, asked.getSubject(), () -> new Early(caller, member.expectedLedger(), low), logged);
             return logged.orTimeout(APPEND_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
                     .handle((early, late) -> {
-                        ShareRefusal.unless(late == null, "its log does not have the entry");
+                        ShareRefusal.unless(late == null, "its log does not contain the entry");
                         return share.apply(Optional.of(early));
                     });
         }
@@ -168,7 +168,7 @@ final class ShareGiving {
         return applied.reached(asked.getAppliedIndex(), APPLY_LIMIT)
                 .handleAsync(
                         (reached, late) -> {
-                            ShareRefusal.unless(late == null, "it has not applied the log that far");
+                            ShareRefusal.unless(late == null, "it has not applied the log entry yet");
                             return share.apply(Optional.empty());
                         },
                         signing);
@@ -199,6 +199,7 @@ final class ShareGiving {
     private synchronized Offered take(Caller caller, ByteString commitment) {
         return Optional.ofNullable(offered.get(caller))
                 .map(kept -> kept.remove(commitment))
-                .orElseThrow(() -> new ShareRefusal("it does not know the commitment, as after a restart"));
+                .orElseThrow(() -> new ShareRefusal("it does not recognize the commitment, possibly because it"
+                        + " restarted"));
     }
 }

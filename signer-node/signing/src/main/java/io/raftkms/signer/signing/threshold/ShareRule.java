@@ -142,7 +142,7 @@ final class ShareRule {
                     new HeightRoundStep(extension.height(), Math.toIntExact(extension.round()), Step.PRECOMMIT),
                     bytes -> CanonicalMessage.parse(bytes).orElse(null) instanceof CanonicalVote vote
                             && !vote.blockId().isNil(),
-                    "its ledger has no precommit for a block that belongs to this extension, at "));
+                    "the vote extension needs a precommit for a block, but its ledger has none at "));
         }
         return Optional.empty();
     }
@@ -192,14 +192,15 @@ final class ShareRule {
                 needed(key, subject)
                         .map(one -> given.isCompleteAt(one.key, one.at))
                         .orElse(true),
-                "at this position it signs only together with the caller's own share");
+                "at this position, it only contributes to signatures that include the requesting member's own share");
     }
 
     private ByteString extension(Needed precommit, ByteString text, Optional<Early> early) {
         requireSigning(precommit, early.map(Early::ledger).orElseGet(member::ledger));
         ShareRefusal.unless(
                 extensions.allows(precommit.key, precommit.at, GivenShares.sha256(text)),
-                "it has given shares for " + ExtensionLimit.MOST + " other extensions of this precommit");
+                "it has already provided signature shares for "
+                        + ExtensionLimit.MOST + " other extensions of this precommit");
         return text;
     }
 
@@ -211,7 +212,7 @@ final class ShareRule {
     }
 
     private ByteString rawBytes(ConsensusPublicKey key, ByteString text) {
-        String why = "the bytes are no vote extension and no raw bytes";
+        String why = "the bytes are neither a vote extension nor allowed raw bytes";
         for (KeyId id : keys.byId().keySet()) {
             for (Network network : id.publicKey().equals(key) ? Network.all() : List.<Network>of()) {
                 Optional<SignRawBytes> request = network.requestOf(id.chainId(), text)
@@ -225,7 +226,7 @@ final class ShareRule {
                     return text;
                 }
                 if (request.isPresent()) {
-                    why = "it lacks " + network.setting() + " in its [[chain]] table";
+                    why = "it does not set " + network.setting() + " in its [[chain]] table";
                 }
             }
         }
@@ -245,7 +246,8 @@ final class ShareRule {
                     : given.allowsEarly(state, needed.at, hash, !early.orElseThrow().low);
             if (!allowed) {
                 throw new ShareRefusal(
-                        "it has known other bytes at or above " + needed.at + "; see raftkms cluster status");
+                        "it has already recorded different bytes at or above "
+                                + needed.at + "; see raftkms cluster status");
             }
         } catch (IOException e) {
             throw unrecorded(e);
@@ -258,9 +260,10 @@ final class ShareRule {
         // ShareGiving refuses early calls that come in this member's name.
         if (!early.caller.equals(member.self())) {
             ShareRefusal.unless(
-                    member.leadership().leader().equals(Optional.of(early.caller)), "it does not follow this member");
+                    member.leadership().leader().equals(Optional.of(early.caller)), "it does not recognize the"
+                            + " requesting member as the leader");
             if (needed.isGuessedIn(early.ledger)) {
-                ShareRefusal.unless(early.low, "it gives no share for a guess with this threshold");
+                ShareRefusal.unless(early.low, "it does not provide signature shares for guesses with this threshold");
                 requireSigning(needed, early.ledger);
             }
         }
@@ -269,7 +272,7 @@ final class ShareRule {
 
     private KeyState state(ConsensusPublicKey key, String chainId) {
         KeyId id = new KeyId(chainId, key);
-        ShareRefusal.unless(member.caughtUp(), "it has not applied its log again yet");
+        ShareRefusal.unless(member.caughtUp(), "it has not finished replaying its log");
         ShareRefusal.unless(keys.byId().containsKey(id), "it does not have the key on chain " + chainId);
         return member.ledger().key(id).orElseThrow(() -> new ShareRefusal("the key is not enrolled in its ledger"));
     }
@@ -321,13 +324,14 @@ final class ShareRule {
                             || state.flatMap(known -> known.recent().at(position(one)))
                                     .isPresent(),
                     holder.name() + " has recorded height " + one.getHeight() + " on chain " + one.getChainId()
-                            + ", but the mark here is at " + mark
-                            + "; repeat the command when this member has caught up and every holder has accepted any lowering. If it still fails, "
+                            + ", but this member's mark is at height " + mark
+                            + "; wait until this member has caught up and, if the mark was lowered, until every share"
+                            + " holder has accepted the lowering. Then repeat the command. If it still fails, "
                             + holder.name() + " or the leader is faulty");
         }
         List<Reserved> floors =
                 positions.stream().filter(one -> one.getSha256().isEmpty()).toList();
-        ShareRefusal.unless(floors.size() <= MOST_CHAINS, "a holder reports too many chains for one key");
+        ShareRefusal.unless(floors.size() <= MOST_CHAINS, "a share holder reports too many chains for one key");
         try {
             for (Reserved floor : floors) {
                 Map<HeightRoundStep, ByteString> hashes = positions.stream()
@@ -363,7 +367,7 @@ final class ShareRule {
         /** The message of the failure of a future. */
         static String reason(Throwable failure) {
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            return cause.getMessage() == null ? "no answer in time" : cause.getMessage();
+            return cause.getMessage() == null ? "the request timed out" : cause.getMessage();
         }
     }
 }

@@ -118,8 +118,8 @@ public final class ShareStatus {
     }
 
     static String noShare(MemberId self, ShareKeyFile file) {
-        return "this member has no share yet; on " + file.threshold()
-                + " other members run: raftkms cluster shares repair " + self.name() + " -c FILE";
+        return "this member has no key share yet; on " + file.threshold()
+                + " other members, run: raftkms cluster shares repair " + self.name() + " -c FILE";
     }
 
     /** What operators should mend, one sentence each. */
@@ -135,24 +135,25 @@ public final class ShareStatus {
                 Holding holding = partners.holding(other).orElseThrow();
                 if (holding.getKind() == Holding.Kind.WHOLE_KEY) {
                     warnings.add(MessageCode.SHARES_MIXED + " " + other.name() + " has the whole " + key
-                            + ", so the shares protect nothing; give it a share instead");
+                            + ", so splitting the key provides no protection; give that member a key share instead");
                 } else if (holding.getPublicSharesCount() > 0
                         && facts.fitting.size() >= facts.threshold
                         && !facts.fitting.contains(other.name())
                         && !fitsAnotherGeneration(file, facts, other)) {
-                    warnings.add(MessageCode.SHARE_UNFIT + " the share that " + other.name() + " has of " + key
-                            + " is old, a copy, or of another split; on " + facts.threshold
-                            + " other members run: raftkms cluster shares repair " + other.name()
-                            + " -c FILE. If you cannot explain it, replace that member instead");
+                    warnings.add(MessageCode.SHARE_UNFIT + " the share held by " + other.name() + " for " + key
+                            + " is outdated, a copy, or from a different split; on " + facts.threshold
+                            + " other members, run: raftkms cluster shares repair " + other.name()
+                            + " -c FILE. If you do not know the cause, replace that member instead");
                 }
             }
             if (!facts.formerHolders.isEmpty()) {
                 warnings.add(MessageCode.SHARE_OF_REMOVED_MEMBER + " the removed member "
                         + String.join(", ", facts.formerHolders) + " has a share of " + key
-                        + " that still fits this member's. " + wayToRefresh(partners, facts));
+                        + " that can still be combined with this member's share. " + wayToRefresh(partners, facts));
             } else if (facts.unfinished) {
                 warnings.add(MessageCode.SHARES_NOT_RENEWED + " a resharing of " + key
-                        + " is not finished, so the old share is still there. " + wayToRefresh(partners, facts));
+                        + " is not finished, so the old share has not been deleted yet. "
+                        + wayToRefresh(partners, facts));
             }
             fileWatch
                     .problem(file)
@@ -164,10 +165,12 @@ public final class ShareStatus {
             warnings.add(
                     MessageCode.SHARE_LOWERING + " the mark of chain "
                             + state.key().chainId()
-                            + " was lowered, and this member does not sign below its earlier mark. Only if you lowered it yourself,"
-                            + " run here: raftkms cluster shares accept-lowering -c FILE --chain-id "
+                            + " was lowered, but this member refuses to sign below its previous mark. Accept the"
+                            + " change only if you lowered the mark yourself. To accept it, run on this member:"
+                            + " raftkms cluster shares accept-lowering -c FILE --chain-id "
                             + state.key().chainId()
-                            + " --height H, with the height that you chose. If you did not, somebody controls the leader: stop all members");
+                            + " --height H, where H is the height that you chose. If you did not lower the mark, the"
+                            + " leader is compromised: stop all members");
         }
         return warnings;
     }
@@ -184,16 +187,18 @@ public final class ShareStatus {
                 .filter(other -> !partners.answers(other))
                 .toList());
         if (!silent.isEmpty()) {
-            return "The members refresh their shares when " + String.join(", ", silent)
-                    + " answers again or is replaced";
+            return "The members will refresh their shares when " + String.join(", ", silent)
+                    + " is reachable again or has been replaced";
         }
         if (facts.fitting.size() < facts.threshold) {
-            return "Repair this member from the others: raftkms cluster shares repair "
+            return "To repair this member's share, run on the other members: raftkms cluster shares repair "
                     + member.self().name();
         }
         return facts.fitting.size() > facts.threshold
-                ? "The members refresh their shares by themselves. If this lasts, find out why: raftkms cluster shares refresh"
-                : "A refresh needs one more member with a share. Add and repair one, or run on each holder: raftkms cluster shares reshare --threshold "
+                ? "The members will refresh their shares automatically. If this warning persists, run a refresh to"
+                        + " see the cause: raftkms cluster shares refresh"
+                : "A refresh needs one more member with a key share. Either add a member and repair its share, or run"
+                        + " on each share holder: raftkms cluster shares reshare --threshold "
                         + facts.threshold + " --holders " + String.join(",", facts.fitting) + " --allow-no-spare";
     }
 
@@ -213,7 +218,7 @@ public final class ShareStatus {
                     lowered.add(state);
                 }
             } catch (IOException e) {
-                LOG.debug("the record of shares cannot be read, so no share is given", e);
+                LOG.debug("data/given-shares cannot be read, so this member provides no signature shares", e);
             }
         }
         return lowered;

@@ -77,7 +77,7 @@ final class ShareSurvey {
     }
 
     Roster roster(KeyShare share) {
-        return rosters.of(share).orElseThrow(() -> new ShareRefusal("its shares have just changed"));
+        return rosters.of(share).orElseThrow(() -> new ShareRefusal("its key shares have just changed"));
     }
 
     /** Whether a member got this generation, or would have got it if it had answered. */
@@ -89,14 +89,15 @@ final class ShareSurvey {
 
     /** The newest generation that can sign. New shares are made from it, which also resumes a failed attempt. */
     Circle base() {
-        ShareRefusal.unless(!own.isEmpty(), "this member has no share; run the command on members that have one");
+        ShareRefusal.unless(!own.isEmpty(), "this member has no key share; run the command on members that hold a"
+                + " share");
         return own.stream()
                 .map(this::circle)
                 .filter(circle -> !circle.others().isEmpty())
                 .findFirst()
                 .orElseThrow(() -> new ShareRefusal(
-                        "new shares need " + own.get(own.size() - 1).threshold()
-                                + " running members with shares that fit, and this member must be one of them"));
+                        "creating new key shares needs " + own.get(own.size() - 1).threshold()
+                                + " running members with matching shares, including this member"));
     }
 
     /** The terms that need no consent: only who can prove to have a share gets a new one, and the threshold stays. */
@@ -104,14 +105,14 @@ final class ShareSurvey {
         for (MemberId other : others) {
             ShareRefusal.unless(
                     answers.containsKey(other) || own.stream().noneMatch(share -> isMeantToHold(other, share)),
-                    other.name() + " does not answer, and every member with a share is needed");
+                    other.name() + " is unreachable, but every member with a key share must take part");
         }
         Map<MemberId, ByteString> holders = holders(everybody());
         int threshold = base().own().threshold();
         ShareRefusal.unless(
                 holders.size() > threshold,
                 "a refresh needs more than " + threshold
-                        + " members with shares, so that no single one can destroy the key");
+                        + " members with key shares, so that no single member can destroy the key");
         return terms(threshold, holders.keySet(), holders).build();
     }
 
@@ -149,7 +150,7 @@ final class ShareSurvey {
                     .filter(held -> held.getKind() == Holding.Kind.SHARE_FILE
                             && held.getReceivingKey().isEmpty())
                     .isPresent();
-            ShareRefusal.unless(!older, one.name() + " runs an older raftkms; upgrade it first");
+            ShareRefusal.unless(!older, one.name() + " runs an older release of raftkms; upgrade it first");
         }
         ordered.forEach(one -> fittingShare(one)
                 .filter(any -> indices.add(index(one)))
@@ -213,7 +214,7 @@ final class ShareSurvey {
             } else {
                 ShareRefusal.unless(
                         !receiver.equals(self),
-                        "this member has the same share as another one; run the command on other members");
+                        "this member has the same key share as another member; run the command on other members");
                 terms.putNewcomers(receiver.toString(), answers.get(receiver).getReceivingKey());
             }
         }
@@ -223,11 +224,12 @@ final class ShareSurvey {
     private void requireAble(MemberId receiver) {
         String name = receiver.name();
         Holding holding =
-                answer(receiver).orElseThrow(() -> new ShareRefusal(name + " does not answer; start it first"));
+                answer(receiver).orElseThrow(() -> new ShareRefusal(name + " is unreachable; start it first"));
         ShareRefusal.unless(holding.getKind() != Holding.Kind.WHOLE_KEY, name + " has the whole key");
         ShareRefusal.unless(
                 holding.getKind() == Holding.Kind.SHARE_FILE,
                 name
-                        + " has no share file for this key; if the cluster defines the chain, run raftkms chain push, otherwise give it a [[providers.threshold]] table");
+                        + " has no share file for this key; if the chain is defined in the cluster, run raftkms chain"
+                        + " push; otherwise add a [[providers.threshold]] table to that member's configuration");
     }
 }

@@ -46,8 +46,9 @@ final class ThresholdCheck {
                 .findFirst()
                 .filter(own -> own.generation() == 1)
                 .flatMap(own -> contradiction(file, own, check(own, partners)))
-                .map(why -> MessageCode.THRESHOLD_WRONG + " the share of key " + ConsensusAddress.of(file.publicKey())
-                        + " claims threshold " + file.threshold() + ", but " + why);
+                .map(why -> MessageCode.THRESHOLD_WRONG + " the share file of key "
+                        + ConsensusAddress.of(file.publicKey())
+                        + " states threshold " + file.threshold() + ", but " + why);
     }
 
     private static Optional<String> contradiction(ShareKeyFile file, KeyShare own, Result found) {
@@ -56,17 +57,20 @@ final class ThresholdCheck {
                     found.shares().stream().map(PublicShare::index).distinct().count();
             return count < own.threshold()
                     ? Optional.empty()
-                    : Optional.of("it does not give the key with the other members' shares. The shares are of different"
-                            + " splits, or the true threshold is above " + count + "; see docs/horcrux.md");
+                    : Optional.of("this share and the other members' shares do not combine to form the key. Either"
+                            + " the shares come from different splits, or the actual threshold is above "
+                            + count + "; see"
+                            + " docs/start/move-from-horcrux.md");
         }
         if (found.threshold() == own.threshold()) {
             return Optional.empty();
         }
         return Optional.of((found.threshold() < own.threshold()
-                        ? "any " + found.threshold() + " shares are the key"
+                        ? "any " + found.threshold() + " shares are enough to reconstruct the key"
                         : "a signature needs " + found.threshold() + " shares")
-                + ". If the cluster already signs, see docs/horcrux.md. Otherwise stop this member, run this, and start it"
-                + " again: raftkms softsign set-threshold --threshold " + found.threshold() + " "
+                + ". If the cluster is already signing, see docs/start/move-from-horcrux.md. Otherwise stop this"
+                + " member, run this command, and start the member again: raftkms softsign set-threshold"
+                + " --threshold " + found.threshold() + " "
                 + shellWord(file.path().toString()));
     }
 

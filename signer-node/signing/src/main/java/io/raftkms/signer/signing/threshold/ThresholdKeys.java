@@ -63,8 +63,8 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             MARKER,
             new Codec<>(Call::toByteArray, ThresholdKeys::readCall),
             new Codec<>(reply -> MARKER.before(reply.toByteArray()), ThresholdKeys::readReply),
-            Right.voterWithKeys(caller -> refusal("it does not know " + caller.name() + " as a member that signs")),
-            refusal("it cannot read the call"));
+            Right.voterWithKeys(caller -> refusal("it does not recognize " + caller.name() + " as a signing member")),
+            refusal("it cannot decode the request"));
 
     private static final Logger LOG = LoggerFactory.getLogger(ThresholdKeys.class);
     /** The record of shares is fsynced, and the share files are read, with every so many checks. */
@@ -249,11 +249,11 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                             wholeKeys.heard(whole, caller, call.getOffer().getHolding()));
             return CompletableFuture.completedFuture(reply);
         }
-        ShareKeyFile file = key.flatMap(VerifiedKey::share).orElseThrow(() -> new ShareRefusal("it has no share"));
+        ShareKeyFile file = key.flatMap(VerifiedKey::share).orElseThrow(() -> new ShareRefusal("it has no key share"));
         return switch (call.getQuestionCase()) {
             case OFFER -> {
                 KeyShare own =
-                        file.shares().stream().findFirst().orElseThrow(() -> new ShareRefusal("it has no share"));
+                        file.shares().stream().findFirst().orElseThrow(() -> new ShareRefusal("it has no key share"));
                 yield giving.offer(
                                 caller,
                                 own,
@@ -268,7 +268,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             }
             case RESHARE -> of(file).resharing.answer(caller, file, call.getReshare());
             case QUESTION_NOT_SET ->
-                throw new ShareRefusal("it does not know this call; upgrade all members to one version");
+                throw new ShareRefusal("it does not support this request; upgrade all members to the same version");
         };
     }
 
@@ -289,7 +289,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return file.shares().stream()
                 .filter(share -> share.generation() == generation)
                 .findFirst()
-                .orElseThrow(() -> new ShareRefusal("it has no share of generation " + generation));
+                .orElseThrow(() -> new ShareRefusal("it has no key share of generation " + generation));
     }
 
     private Holding holding(Optional<VerifiedKey> key) {
@@ -349,7 +349,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         // The next check tries again, and a signature or the status says what is wrong.
         return CompletableFuture.allOf(work.toArray(CompletableFuture<?>[]::new))
                 .exceptionally(failure -> {
-                    LOG.debug("a check of the shares failed: {}", ShareRefusal.reason(failure));
+                    LOG.debug("checking the key shares failed: {}", ShareRefusal.reason(failure));
                     return null;
                 });
     }
@@ -362,7 +362,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             try {
                 rule.keepUp(file.publicKey());
             } catch (ShareRefusal e) {
-                LOG.debug("the record of shares is behind the ledger: {}", e.getMessage());
+                LOG.debug("data/given-shares is behind the ledger: {}", e.getMessage());
             }
         }
         try {
@@ -370,7 +370,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
                 given.force();
             }
         } catch (IOException e) {
-            LOG.warn("data/given-shares cannot be forced to disk: {}", e.getMessage());
+            LOG.warn("data/given-shares cannot be fsynced: {}", e.getMessage());
         }
     }
 
@@ -412,7 +412,9 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         if (lowered.isEmpty()) {
             throw new CommandException(
                     MessageCode.SHARE_LOWERING,
-                    "in this member's ledger, the last lowering on chain " + chainId + " is not one to " + to.asMark());
+                    "according to this member's ledger, the most recent lowering on chain "
+                            + chainId + ", if there was one, did not"
+                            + " set the mark to " + to.asMark());
         }
         try {
             for (KeyState state : lowered) {
@@ -423,7 +425,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
             throw new CommandException(
                     MessageCode.FILE_NOT_WRITTEN, "writing data/given-shares failed: " + e.getMessage(), e);
         }
-        LOG.warn("the operator accepts that the mark of chain {} was lowered to {}", chainId, to.asMark());
+        LOG.warn("the operator accepted that the mark of chain {} was lowered to {}", chainId, to.asMark());
         lowered.forEach(state -> audit.record(
                 "lowering_accepted", state.key().publicKey(), "chain " + chainId + ", mark " + to.asMark()));
         return lowered.stream().map(KeyState::key).toList();
@@ -444,7 +446,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         return Optional.ofNullable(keys.byId().get(key))
                 .flatMap(VerifiedKey::share)
                 .orElseThrow(() -> new CommandException(
-                        MessageCode.USAGE, "chain " + key.chainId() + " has no threshold key here"));
+                        MessageCode.USAGE, "chain " + key.chainId() + " has no threshold key on this member"));
     }
 
     private static <T> CompletableFuture<T> explained(CompletableFuture<T> renewal) {
@@ -462,7 +464,7 @@ public final class ThresholdKeys implements Cosigning, PeerService<Call, Reply>,
         around.files.shutdown();
         try {
             if (!around.files.awaitTermination(LAST_WRITE.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("the last check of the share files has not ended");
+                LOG.warn("the final check of the share files did not finish before shutdown");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

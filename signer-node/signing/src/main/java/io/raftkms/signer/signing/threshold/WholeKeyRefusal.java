@@ -40,8 +40,8 @@ final class WholeKeyRefusal {
         if (!signsWithShares(whole.publicKey())) {
             return;
         }
-        whole.refuse(Optional.of("this member has the whole key, while other members sign with shares of it."
-                + " Give it a share instead: docs/threshold.md"));
+        whole.refuse(Optional.of("this member holds the whole key, but other members sign with key shares. Give this"
+                + " member a key share instead; see docs/operate/shares/create.md"));
     }
 
     /** Lets a key sign again if no shares of it have been shown for a while. */
